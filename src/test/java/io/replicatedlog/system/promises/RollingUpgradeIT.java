@@ -56,16 +56,22 @@ class RollingUpgradeIT {
                             .getString("appended"))
                     .isEqualTo("no");
 
-            old.stop();
-            old.configure(Map.of(
-                    "WLP_USER_DIR",
-                    Path.of("target/liberty/wlp/usr").toAbsolutePath().toString()));
-            old.launch().awaitReady();
-            awaitAppends(old, updated);
+            upgrade(old);
+            awaitAppends(updated, old); // a primary that is stopped transfers its leadership
+            assertBecomesPrimary(old, updated, messages);
             for (LibertyNode node : List.of(old, updated)) {
                 assertThat(node.client().messages("order-17")).containsExactly("placed");
             }
         }
+    }
+
+    /** Restarts a node of the last release with this version, on the same data. */
+    private static void upgrade(LibertyNode node) {
+        node.stop();
+        node.configure(Map.of(
+                "WLP_USER_DIR",
+                Path.of("target/liberty/wlp/usr").toAbsolutePath().toString()));
+        node.launch().awaitReady();
     }
 
     /** Waits until the primary accepts appends and the secondary knows the primary's URL. */
