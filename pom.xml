@@ -631,6 +631,19 @@
         <simulation.seeds>30</simulation.seeds>
       </properties>
     </profile>
+    <!-- -Dtest=none skips the unit tests. A misspelled name of a test still fails the build. -->
+    <profile>
+      <id>no-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+          <value>none</value>
+        </property>
+      </activation>
+      <properties>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
     <!-- One file that runs: java -jar target/replicated-log.jar. ./cluster builds without it. -->
     <profile>
       <id>runnable</id>
