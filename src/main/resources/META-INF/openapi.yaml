@@ -500,7 +500,7 @@ paths:
           example: order-17
         - name: from
           in: query
-          description: "The first offset, by default the start of the log; last: only the newest entry; end: entries from now on"
+          description: "The first offset, by default the start of the log; last: only the newest entry, or events from it on; end: entries from now on"
           schema: { type: string }
           example: "17"
         - name: limit

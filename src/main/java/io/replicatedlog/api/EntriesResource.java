@@ -2,13 +2,10 @@ package io.replicatedlog.api;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.election.LinearizableReads;
-import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
-import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.log.Entry;
@@ -20,7 +17,6 @@ import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
-import io.replicatedlog.runtime.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -59,16 +55,11 @@ public class EntriesResource {
     /** The limit of message bytes in a page of JSON, because clients keep the whole page in memory. */
     private static final long PAGE_BYTES = 16 * 1024 * 1024;
 
-    static final String LAST_EVENT_ID = "Last-Event-ID";
-
     /** The header with the start offset of the log. */
     static final String START = "Log-Start";
 
     /** The header with the end offset. The entity tag has the same value, but proxies may change it. */
     static final String END = "Log-End";
-
-    @Inject
-    private NodeConfig config;
 
     @Inject
     private Log log;
@@ -86,7 +77,7 @@ public class EntriesResource {
     private CommittedOffset committed;
 
     @Inject
-    private LinearizableReads linearizable;
+    private ReadParameters parameters;
 
     @Inject
     private EventStreams streams;
@@ -96,9 +87,6 @@ public class EntriesResource {
 
     @Inject
     private WaitingClients clients;
-
-    @Inject
-    private Shutdown shutdown;
 
     @Context
     private HttpServletRequest request;
@@ -120,15 +108,14 @@ public class EntriesResource {
             @Context HttpHeaders headers,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        answer(from, limit, level, waitMs, wantsLines(headers) ? Form.LINES : Form.PAGE, security, suspended);
-    }
-
-    /** Returns whether the client prefers one entry a line to a page. */
-    static boolean wantsLines(HttpHeaders headers) {
-        return headers.getAcceptableMediaTypes().stream()
-                .findFirst()
-                .filter(type -> type.toString().startsWith(JsonBody.ND_JSON))
-                .isPresent();
+        answer(
+                from,
+                limit,
+                level,
+                waitMs,
+                ReadParameters.wantsLines(headers) ? Form.LINES : Form.PAGE,
+                security,
+                suspended);
     }
 
     /** The headers of {@link #entries}. */
@@ -158,19 +145,18 @@ public class EntriesResource {
             SecurityContext security,
             AsyncResponse suspended) {
         ReadLevel shown = Query.level(level);
-        LongSupplier first = from(from, shown);
+        LongSupplier first = parameters.from(from, shown);
         long most = Query.number("limit", limit, form == Form.LINES ? Long.MAX_VALUE : PAGE_ENTRIES, 1, Long.MAX_VALUE);
-        long patience = Math.min(
-                Query.number("waitMs", waitMs, 0, 0, config.bounds().maxReadWaitMs()), TokenExpiry.leftMs(security));
+        long patience = parameters.waitMs(waitMs, security);
         if (form != Form.NONE) {
             LogPages.requireReadable(log);
         }
         Client client = Client.of(request);
-        CompletionStage<Void> ready = Query.isLinearizable(level)
-                ? shutdown.unlessStopped(linearizable.await())
-                : CompletableFuture.completedFuture(null);
         threads.answer(
-                suspended, ready.thenCompose(now -> entries(first.getAsLong(), most, shown, form, patience, client)));
+                suspended,
+                parameters
+                        .awaitLevel(level)
+                        .thenCompose(now -> entries(first.getAsLong(), most, shown, form, patience, client)));
     }
 
     private CompletionStage<Response> entries(
@@ -228,56 +214,16 @@ public class EntriesResource {
     public void events(
             @QueryParam("from") String from,
             @QueryParam("level") String level,
-            @HeaderParam(LAST_EVENT_ID) String lastEventId,
+            @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
-        refuseLinearizable(level);
+        ReadParameters.refuseLinearizable(level);
         ReadLevel shown = Query.level(level);
-        String last =
-                lastEventId == null ? reconnected : lastEventId; // replacements of EventSource cannot send headers
-        long first = last == null ? from(from, shown).getAsLong() : behind(last);
-        streams.open(request.getAsyncContext(), shown, first, leftMs(security));
-    }
-
-    /** Refuses a level that event streams do not have. */
-    static void refuseLinearizable(String level) {
-        if (Query.isLinearizable(level)) {
-            throw new BadRequestProblem(
-                    ProblemType.BAD_REQUEST,
-                    "An event stream does not support the level \"linearizable\": read a page with that level, then stream from its"
-                            + " \"next\" with the level \"committed\"");
-        }
-    }
-
-    /** How long the client may follow the log; refuses an expired token. */
-    static long leftMs(SecurityContext security) {
-        long leftMs = TokenExpiry.leftMs(security);
-        if (leftMs == 0) {
-            throw new BadRequestProblem(
-                    ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
-        }
-        return leftMs;
-    }
-
-    /**
-     * The offset after the last event that the client received. The event of a truncation to offset 0 has the id -1.
-     */
-    static long behind(String lastEventId) {
-        return lastEventId.equals("-1") ? 0 : 1 + Query.number(LAST_EVENT_ID, lastEventId, 0, 0, Query.MAX_OFFSET);
-    }
-
-    /** Validates the parameter now, but determines the end offset only when it is needed. */
-    private LongSupplier from(String from, ReadLevel level) {
-        if ("end".equals(from)) {
-            return () -> readers.end(level);
-        }
-        if (from == null) {
-            return log::start;
-        }
-        long first = Query.number("from", from, 0, 0, Query.MAX_OFFSET);
-        return () -> first;
+        long first = ReadParameters.resumed(lastEventId, reconnected)
+                .orElseGet(() -> parameters.from(from, shown).getAsLong());
+        streams.open(request.getAsyncContext(), shown, first, ReadParameters.leftMs(security));
     }
 
     @GET

@@ -3,12 +3,10 @@ package io.replicatedlog.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
-import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.log.Entry;
@@ -45,10 +43,10 @@ import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /** {@code /api/v1/streams}: lists named streams, reads and follows one, and appends to it. */
@@ -83,13 +81,10 @@ public class StreamsResource {
     private EventStreams events;
 
     @Inject
-    private LinearizableReads linearizable;
+    private ReadParameters parameters;
 
     @Inject
     private WaitingClients clients;
-
-    @Inject
-    private Shutdown shutdown;
 
     @Inject
     private ReaderThreads threads;
@@ -196,7 +191,7 @@ public class StreamsResource {
             @QueryParam("waitMs") String waitMs,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        answer(name, from, limit, level, waitMs, EntriesResource.wantsLines(headers), security, suspended);
+        answer(name, from, limit, level, waitMs, ReadParameters.wantsLines(headers), security, suspended);
     }
 
     /** The headers of {@link #read}. */
@@ -226,34 +221,31 @@ public class StreamsResource {
         AppendMessages.requireStream(name);
         requireCommitted(level);
         int most = (int) Query.number("limit", limit, PAGE_ENTRIES, 1, MAX_PAGE_ENTRIES);
-        long patience = Math.min(
-                Query.number("waitMs", waitMs, 0, 0, config.bounds().maxReadWaitMs()), TokenExpiry.leftMs(security));
-        Optional<LongSupplier> first = LAST.equals(from) ? Optional.empty() : Optional.of(first(from));
+        long patience = parameters.waitMs(waitMs, security);
+        boolean isLast = LAST.equals(from);
+        LongSupplier first = parameters.from(isLast ? null : from, ReadLevel.COMMITTED);
+        LongFunction<NamedStreams.Page> read =
+                offset -> isLast ? node.streams().last(name) : node.streams().read(name, offset, most, PAGE_BYTES);
         Client client = Client.of(request);
-        CompletionStage<Void> ready = Query.isLinearizable(level)
-                ? shutdown.unlessStopped(linearizable.await())
-                : CompletableFuture.completedFuture(null);
         threads.answer(
                 suspended,
-                ready.thenComposeAsync(
-                        now -> first.isEmpty()
-                                ? CompletableFuture.completedFuture(
-                                        response(node.streams().last(name), lines))
-                                : page(name, first.get().getAsLong(), most, lines, patience, client),
-                        threads));
+                parameters
+                        .awaitLevel(level)
+                        .thenComposeAsync(now -> page(name, first.getAsLong(), read, patience, client), threads)
+                        .thenApply(page -> response(page, lines)));
     }
 
-    private CompletionStage<Response> page(
-            String name, long first, int most, boolean lines, long patience, Client client) {
-        NamedStreams streams = node.streams();
-        NamedStreams.Page now = streams.read(name, first, most, PAGE_BYTES);
+    /** Reads a page; if it is empty, waits for an entry and reads again. */
+    private CompletionStage<NamedStreams.Page> page(
+            String name, long first, LongFunction<NamedStreams.Page> read, long patience, Client client) {
+        NamedStreams.Page now = read.apply(first);
         if (patience == 0 || !now.entries().isEmpty()) {
-            return CompletableFuture.completedFuture(response(now, lines));
+            return CompletableFuture.completedFuture(now);
         }
-        CompletableFuture<Void> wait = streams.await(name, now.next());
+        CompletableFuture<Void> wait = node.streams().await(name, now.next());
         clients.watch(client, wait, () -> wait.complete(null));
         return wait.completeOnTimeout(null, patience, TimeUnit.MILLISECONDS)
-                .thenApplyAsync(ready -> response(streams.read(name, now.next(), most, PAGE_BYTES), lines), threads);
+                .thenApplyAsync(ready -> read.apply(now.next()), threads);
     }
 
     private Response response(NamedStreams.Page page, boolean lines) {
@@ -288,29 +280,26 @@ public class StreamsResource {
             @PathParam("name") String name,
             @QueryParam("from") String from,
             @QueryParam("level") String level,
-            @HeaderParam(EntriesResource.LAST_EVENT_ID) String lastEventId,
+            @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
         AppendMessages.requireStream(name);
-        EntriesResource.refuseLinearizable(level);
+        ReadParameters.refuseLinearizable(level);
         requireCommitted(level);
-        String last = lastEventId == null ? reconnected : lastEventId;
-        long first = last == null ? first(from).getAsLong() : EntriesResource.behind(last);
-        events.open(request.getAsyncContext(), name, first, EntriesResource.leftMs(security));
+        long first = ReadParameters.resumed(lastEventId, reconnected).orElseGet(() -> firstEvent(name, from));
+        events.open(request.getAsyncContext(), name, first, ReadParameters.leftMs(security));
     }
 
-    /** Validates the parameter now, but determines the end offset only when it is needed. */
-    private LongSupplier first(String from) {
-        if ("end".equals(from)) {
-            return () -> node.readers().end(ReadLevel.COMMITTED);
+    private long firstEvent(String name, String from) {
+        if (!LAST.equals(from)) {
+            return parameters.from(from, ReadLevel.COMMITTED).getAsLong();
         }
-        if (from == null) {
-            return log::start;
-        }
-        long first = Query.number("from", from, 0, 0, Query.MAX_OFFSET);
-        return () -> first;
+        NamedStreams.Page newest = node.streams().last(name);
+        return newest.entries().isEmpty()
+                ? newest.next()
+                : newest.entries().get(0).offset();
     }
 
     private static void requireCommitted(String level) {

@@ -10,6 +10,7 @@ import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import java.net.http.HttpRequest;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +139,34 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
             assertThat(events.isEmpty()).isTrue();
             assertThat(other).isNotDone();
             assertThat(other.join().json().getJsonArray("entries")).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldWaitForTheNewestEntryOfAnEmptyStream() {
+        LogClient client = cluster.secondary(1).client();
+        CompletableFuture<LogClient.Answer> newest = client.sendAsync(
+                client.request("/api/v1/streams/late?from=last&waitMs=20000").build());
+        await().during(Duration.ofMillis(500)).until(() -> !newest.isDone());
+
+        client.post("/api/v1/streams/late", "{\"message\":\"placed\"}");
+
+        assertThat(newest.join().body()).contains("\"message\":\"placed\"");
+    }
+
+    @Test
+    void shouldFollowFromTheNewestEntry() {
+        LogClient client = cluster.primary().client();
+        String sensor = "/api/v1/streams/sensor";
+        client.post(sensor, "{\"messages\":[\"cold\",\"warm\"],\"w\":3}");
+        assertThat(client.messages("sensor")).hasSize(2);
+
+        try (EventClient events = EventClient.of(cluster.primary().url() + sensor + "?from=last")) {
+            assertThat(events.status()).contains("200");
+            client.post(sensor, "{\"message\":\"hot\"}");
+
+            assertThat(events.next().message()).isEqualTo("warm");
+            assertThat(events.next().message()).isEqualTo("hot");
         }
     }
 
