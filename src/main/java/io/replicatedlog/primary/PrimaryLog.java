@@ -622,6 +622,7 @@ public final class PrimaryLog {
             log.clear();
             commitment.startOver();
             identity.update(before -> started(before, next));
+            tails.afterReset();
             start(next, log.incarnation());
             establish();
             return next.currentEpoch();

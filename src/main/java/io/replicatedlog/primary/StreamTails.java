@@ -109,6 +109,11 @@ final class StreamTails {
         committed.beforeTrim();
     }
 
+    /** Forgets the streams of a log that was replaced by an empty one. Needs no monitor. */
+    void afterReset() {
+        committed.catchUp();
+    }
+
     /** Adds the entries of an append whose first one is at this offset. */
     void appended(AppendStreams streams, long first) {
         for (int i = 0; i < streams.names().size(); i++) {

@@ -249,7 +249,12 @@ public final class NamedStreams {
 
     // --- for the primary
 
-    /** All committed entries below this offset are known by their streams. */
+    /** As {@link #follow}, but waits for another thread that is doing that, and reports a failure of the storage. */
+    public void catchUp() {
+        index.extend();
+    }
+
+    /** All committed entries below this offset are known by their streams; -1 while the streams are those of a replaced log. */
     public long knownEnd() {
         return index.end();
     }

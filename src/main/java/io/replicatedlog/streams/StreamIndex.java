@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,8 +35,8 @@ final class StreamIndex {
 
     private static final Logger LOG = Logger.getLogger(StreamIndex.class.getName());
 
-    private static final int PAGE_ENTRIES = 1_000;
-    private static final int PAGE_BYTES = 256 * 1024;
+    static final int PAGE_ENTRIES = 1_000;
+    static final int PAGE_BYTES = 256 * 1024;
 
     /** The number of bytes of records after which a part is written, so that a restart reads no more of the log again. */
     private static final long PART_BYTES = 256L << 20;
@@ -47,7 +46,7 @@ final class StreamIndex {
     private final Supplier<Optional<UUID>> logId;
 
     /** Empty for a log in memory. */
-    private final Optional<Disk> disk;
+    private final Optional<StreamFiles> files;
 
     private final Limits limits;
     private final ObjLongConsumer<String> arrivals;
@@ -70,12 +69,14 @@ final class StreamIndex {
     /** In the order of the log, without gaps; each one is immutable. */
     private List<StreamPart> parts = List.of();
 
-    private UUID id = new UUID(0, 0);
+    private volatile UUID id = new UUID(0, 0);
 
     /** The entries in {@code [recentFrom, end)} are in memory. */
     private long recentFrom;
 
+    /** Written after the streams below it: the primary reads both without a lock, to check conditions. */
     private volatile long end;
+
     private long epoch;
     private int recentEntries;
     private long recentBytes;
@@ -128,14 +129,16 @@ final class StreamIndex {
         this.log = log;
         this.committedEnd = committedEnd;
         this.logId = logId;
-        this.disk = disk;
+        this.files = disk.map(directory -> new StreamFiles(directory, log));
         this.limits = limits;
         this.arrivals = arrivals;
     }
 
-    /** All committed entries below this offset are in the index. */
+    /** All committed entries below this offset are in the index; -1 while it has entries of a log that was replaced. */
     long end() {
-        return end;
+        boolean isReplaced = logId.get().filter(now -> !now.equals(id)).isPresent();
+        long known = end;
+        return isReplaced && known > 0 ? -1 : known;
     }
 
     /**
@@ -179,7 +182,7 @@ final class StreamIndex {
                 }
                 add(page);
                 if (recentEntries >= limits.partEntries() || recentBytes >= PART_BYTES) {
-                    disk.ifPresent(this::writePart);
+                    files.ifPresent(this::writePart);
                 }
             }
             return end;
@@ -195,7 +198,7 @@ final class StreamIndex {
     /** Returns whether the index has offsets that it can delete, because they are below the start of the log. */
     private boolean hasTrimmed(long start) {
         return parts.isEmpty()
-                ? disk.isEmpty() && start > recentFrom
+                ? files.isEmpty() && start > recentFrom
                 : parts.get(0).range().end() <= start;
     }
 
@@ -203,7 +206,7 @@ final class StreamIndex {
     private void follow() {
         UUID now = logId.get().orElse(id);
         if (!isLoaded) {
-            disk.ifPresent(files -> load(files, now));
+            files.flatMap(stored -> stored.load(now)).ifPresentOrElse(this::open, () -> startOver(now));
             isLoaded = true;
         }
         boolean isSame = now.equals(id) && end >= log.start() && end <= log.end() && epoch == log.epochBefore(end);
@@ -218,18 +221,18 @@ final class StreamIndex {
         synchronized (this) {
             old = parts;
             parts = List.of();
+            recentFrom = log.start();
+            forgotten = recentFrom - 1; // before a stream becomes unknown
             streams.clear();
             names.clear();
-            id = now;
-            recentFrom = log.start();
             end = recentFrom;
             epoch = log.epochBefore(end);
             knownFrom = end;
-            forgotten = end - 1;
+            id = now;
             recentEntries = 0;
             recentBytes = 0;
         }
-        delete(old);
+        files.ifPresent(stored -> old.forEach(stored::delete));
     }
 
     private void add(Records page) {
@@ -290,42 +293,13 @@ final class StreamIndex {
 
     // --- parts
 
-    /** Opens the parts that continue each other and match the log; deletes all others. */
-    private void load(Disk files, UUID now) {
-        List<StreamPart> found = new ArrayList<>();
-        try {
-            List<Long> firsts = files.list().stream()
-                    .map(StreamPart::firstOf)
-                    .filter(OptionalLong::isPresent)
-                    .map(OptionalLong::getAsLong)
-                    .sorted()
-                    .toList();
-            for (long first : firsts) {
-                Optional<StreamPart> part = StreamPart.open(files, first);
-                if (part.isPresent() && isNext(found, part.get().range(), now)) {
-                    found.add(part.get());
-                } else {
-                    part.ifPresent(this::close);
-                    files.delete(StreamPart.name(first));
-                }
-            }
-            if (!found.isEmpty()) {
-                open(found, catalogue(files, found));
-                return;
-            }
-        } catch (IOException e) {
-            LOG.log(WARNING, "Cannot read the index of streams; it is built again: " + e.getMessage());
-            found.forEach(this::close);
-        }
-        startOver(now);
-    }
-
-    private synchronized void open(List<StreamPart> found, StreamCatalogue catalogue) {
+    private synchronized void open(StreamFiles.Content content) {
+        List<StreamPart> found = content.parts();
+        StreamCatalogue catalogue = content.catalogue();
         StreamPart.Range last = found.get(found.size() - 1).range();
         parts = List.copyOf(found);
         id = last.log();
         recentFrom = last.end();
-        end = last.end();
         epoch = last.epoch();
         long first = found.get(0).range().first();
         // Parts that were deleted after the catalogue was written are not in it.
@@ -338,42 +312,11 @@ final class StreamIndex {
             streams.put(known.name(), stream);
             names.add(known.name());
         }
-    }
-
-    /** The catalogue of these parts, from its file or from the parts themselves. */
-    private static StreamCatalogue catalogue(Disk files, List<StreamPart> found) throws IOException {
-        StreamPart.Range last = found.get(found.size() - 1).range();
-        Optional<StreamCatalogue> stored = StreamCatalogue.read(files)
-                .filter(catalogue -> catalogue.log().equals(last.log()) && catalogue.end() == last.end());
-        if (stored.isPresent()) {
-            return stored.get();
-        }
-        Map<String, StreamCatalogue.Known> streams = new HashMap<>();
-        for (StreamPart part : found) {
-            for (StreamSummary one : part.summaries()) {
-                streams.merge(
-                        one.name(),
-                        new StreamCatalogue.Known(one.name(), one.first(), one.last(), -1),
-                        (before, next) -> new StreamCatalogue.Known(one.name(), before.first(), next.last(), -1));
-            }
-        }
-        long knownFrom = found.get(0).range().first();
-        return new StreamCatalogue(
-                last.log(), knownFrom, last.end(), knownFrom, knownFrom - 1, List.copyOf(streams.values()));
-    }
-
-    private boolean isNext(List<StreamPart> before, StreamPart.Range part, UUID now) {
-        boolean continues = before.isEmpty()
-                ? part.first() <= log.start()
-                : part.first() == before.get(before.size() - 1).range().end();
-        return continues
-                && part.log().equals(now)
-                && part.end() <= log.end()
-                && (part.end() <= log.start() || log.epochBefore(part.end()) == part.epoch());
+        end = last.end();
     }
 
     /** Moves the newest offsets into a file. After a failure they stay in memory, and a later call tries again. */
-    private void writePart(Disk files) {
+    private void writePart(StreamFiles stored) {
         Map<String, Offsets> recent = new HashMap<>();
         StreamPart.Range range;
         synchronized (this) {
@@ -385,7 +328,7 @@ final class StreamIndex {
             range = new StreamPart.Range(id, recentFrom, end, epoch);
         }
         try {
-            StreamPart written = StreamPart.write(files, range, recent); // only this thread changes the offsets
+            StreamPart written = stored.write(range, recent); // only this thread changes the offsets
             synchronized (this) {
                 List<StreamPart> all = new ArrayList<>(parts);
                 all.add(written);
@@ -393,7 +336,7 @@ final class StreamIndex {
                 recent.values().forEach(Offsets::clear);
                 recentFrom = end;
             }
-            catalogue().write(files);
+            stored.write(catalogue());
             hasFailed = false;
         } catch (IOException e) {
             if (!hasFailed) {
@@ -421,9 +364,9 @@ final class StreamIndex {
             synchronized (this) {
                 parts = List.copyOf(parts.subList(trimmed.size(), parts.size()));
             }
-            delete(trimmed);
+            trimmed.forEach(files.orElseThrow()::delete);
         }
-        if (disk.isEmpty() && start > recentFrom) {
+        if (files.isEmpty() && start > recentFrom) {
             synchronized (this) {
                 streams.values().forEach(stream -> {
                     int gone = stream.recent.below(start);
@@ -447,28 +390,45 @@ final class StreamIndex {
                 });
             }
         } catch (IOException e) {
-            synchronized (this) {
-                streams.values().forEach(stream -> stream.deleted = part.range().end() - 1); // safe, if not exact
-            }
+            forgetBelow(part.range().end());
         }
     }
 
-    private void delete(List<StreamPart> old) {
-        for (StreamPart part : old) {
-            close(part);
-            try {
-                disk.orElseThrow().delete(StreamPart.name(part.range().first()));
-            } catch (IOException e) {
-                LOG.log(WARNING, "Cannot delete a part of the index of streams: " + e.getMessage());
-            }
-        }
+    /** Gives up the streams of trimmed entries below this offset, whose part is damaged. */
+    private synchronized void forgetBelow(long offset) {
+        knownFrom = Math.max(knownFrom, offset);
     }
 
-    private void close(StreamPart part) {
+    /**
+     * Replaces a part that could not be read with one that is built from the log.
+     *
+     * @return empty if the log no longer has its entries
+     */
+    private Optional<StreamPart> rebuild(StreamPart damaged, IOException cause) throws IOException {
+        extending.lock();
         try {
-            part.close();
-        } catch (IOException e) {
-            LOG.log(WARNING, "Cannot close a part of the index of streams: " + e.getMessage());
+            while (!isClosed) {
+                follow();
+                if (!parts.contains(damaged)) { // trimmed, or rebuilt by another reader
+                    return parts.stream()
+                            .filter(part ->
+                                    part.range().end() == damaged.range().end())
+                            .findAny();
+                }
+                files.orElseThrow().rebuild(damaged, cause).ifPresent(rebuilt -> replace(damaged, rebuilt));
+            }
+            throw cause;
+        } finally {
+            extending.unlock();
+        }
+    }
+
+    private synchronized void replace(StreamPart damaged, StreamPart rebuilt) {
+        parts = parts.stream()
+                .map(part -> part.equals(damaged) ? rebuilt : part)
+                .toList();
+        if (rebuilt.range().first() > damaged.range().first()) {
+            forgetBelow(rebuilt.range().first());
         }
     }
 
@@ -509,25 +469,28 @@ final class StreamIndex {
             recent = stream.recent.between(from, until, most);
         }
         Offsets all = new Offsets();
-        try {
-            for (StreamPart part : older) {
-                if (all.count() == most) {
-                    break;
-                }
-                for (long offset : part.between(name, from, until, most - all.count())) {
-                    all.add(offset);
-                }
+        for (int i = 0; i < older.size() && all.count() < most; i++) {
+            for (long offset : between(older.get(i), name, from, until, most - all.count())) {
+                all.add(offset);
             }
-        } catch (IOException e) {
-            if (from < log.start() && older.get(0).range().end() <= log.start()) {
-                return between(name, log.start(), until, most); // the part was trimmed meanwhile
-            }
-            throw StorageException.failed("The index of streams cannot be read", e);
         }
         for (int i = 0; i < recent.length && all.count() < most; i++) {
             all.add(recent[i]);
         }
         return all.between(from, until, most);
+    }
+
+    private long[] between(StreamPart part, String name, long from, long until, int most) {
+        try {
+            return part.between(name, from, until, most);
+        } catch (IOException damage) {
+            try {
+                Optional<StreamPart> rebuilt = rebuild(part, damage);
+                return rebuilt.isPresent() ? rebuilt.get().between(name, from, until, most) : new long[0];
+            } catch (IOException e) {
+                throw StorageException.failed("The index of streams can be neither read nor rebuilt", e);
+            }
+        }
     }
 
     /** For all entries from this offset on, it is known whether they were in a stream, also after they were trimmed. */
@@ -563,7 +526,13 @@ final class StreamIndex {
             }
             return false;
         } catch (IOException e) {
-            return true;
+            synchronized (this) {
+                if (older.equals(parts)) {
+                    forgetBelow(start);
+                    return true;
+                }
+            }
+            return mayLack(name, from); // a part was deleted meanwhile
         }
     }
 
@@ -596,7 +565,7 @@ final class StreamIndex {
         isClosed = true;
         extending.lock();
         try {
-            parts.forEach(this::close);
+            parts.forEach(StreamFiles::close);
         } finally {
             extending.unlock();
         }

@@ -3,7 +3,6 @@ package io.replicatedlog.streams;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.replicatedlog.log.Disk;
-import io.replicatedlog.log.DiskFile;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,7 +47,7 @@ final class StreamPart implements Closeable {
 
     private final Range range;
     private final int count;
-    private final DiskFile file;
+    private final CheckedFile file;
 
     /**
      * The entries that a part covers.
@@ -58,7 +57,7 @@ final class StreamPart implements Closeable {
      */
     record Range(UUID log, long first, long end, long epoch) {}
 
-    private StreamPart(Range range, int count, DiskFile file) {
+    private StreamPart(Range range, int count, CheckedFile file) {
         this.range = range;
         this.count = count;
         this.file = file;
@@ -77,8 +76,9 @@ final class StreamPart implements Closeable {
 
     /** Writes a part; durable on return. */
     static StreamPart write(Disk disk, Range range, Map<String, Offsets> streams) throws IOException {
-        disk.replace(name(range.first()), encode(range, streams));
-        return new StreamPart(range, streams.size(), disk.open(name(range.first())));
+        byte[] content = encode(range, streams);
+        disk.replace(name(range.first()), content);
+        return new StreamPart(range, streams.size(), new CheckedFile(disk.open(name(range.first())), content));
     }
 
     /**
@@ -94,7 +94,7 @@ final class StreamPart implements Closeable {
         ByteBuffer in = ByteBuffer.wrap(bytes.get()).position(Integer.BYTES);
         Range range = new Range(new UUID(in.getLong(), in.getLong()), in.getLong(), in.getLong(), in.getLong());
         int count = in.getInt();
-        return Optional.of(new StreamPart(range, count, disk.open(name(first))));
+        return Optional.of(new StreamPart(range, count, new CheckedFile(disk.open(name(first)), bytes.get())));
     }
 
     private static boolean isIntact(byte[] bytes) {
@@ -110,7 +110,7 @@ final class StreamPart implements Closeable {
 
     /** All streams of this part. */
     List<StreamSummary> summaries() throws IOException {
-        ByteBuffer all = load(0, (int) file.size());
+        ByteBuffer all = file.read(0, file.size());
         List<StreamSummary> streams = new ArrayList<>();
         for (int slot = HEADER_BYTES; slot < HEADER_BYTES + count * SLOT_BYTES; slot += SLOT_BYTES) {
             ByteBuffer one = all.slice(all.getInt(slot + 8), all.getInt(slot + 12));
@@ -156,7 +156,7 @@ final class StreamPart implements Closeable {
             int expected = (int) ((hash >>> 1) / 0x1p63 * count);
             int start = Math.max(low, Math.min(expected, high - 1) - WINDOW_SLOTS / 2);
             int slots = Math.min(WINDOW_SLOTS, high - start);
-            ByteBuffer window = load(HEADER_BYTES + (long) start * SLOT_BYTES, slots * SLOT_BYTES);
+            ByteBuffer window = file.read(HEADER_BYTES + start * SLOT_BYTES, slots * SLOT_BYTES);
             if (Long.compareUnsigned(hash, window.getLong(0)) < 0) {
                 high = start;
             } else if (Long.compareUnsigned(hash, window.getLong((slots - 1) * SLOT_BYTES)) > 0) {
@@ -171,19 +171,13 @@ final class StreamPart implements Closeable {
     private ByteBuffer find(String name, long hash, ByteBuffer window, int slots) throws IOException {
         for (int i = 0; i < slots; i++) {
             if (window.getLong(i * SLOT_BYTES) == hash) {
-                ByteBuffer stream = load(window.getInt(i * SLOT_BYTES + 8), window.getInt(i * SLOT_BYTES + 12));
+                ByteBuffer stream = file.read(window.getInt(i * SLOT_BYTES + 8), window.getInt(i * SLOT_BYTES + 12));
                 if (readName(stream).equals(name)) {
                     return stream;
                 }
             }
         }
         return ByteBuffer.allocate(0);
-    }
-
-    private ByteBuffer load(long position, int bytes) throws IOException {
-        ByteBuffer loaded = ByteBuffer.allocate(bytes);
-        file.read(position, loaded);
-        return loaded.flip();
     }
 
     private static byte[] encode(Range range, Map<String, Offsets> streams) {

@@ -19,7 +19,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Compares the index with a plain list of all committed entries, while the log grows, is cut, trimmed, replaced and opened again. */
+/**
+ * Compares the index with a plain list of all committed entries. Meanwhile the log grows, is cut, trimmed, replaced and opened again, and
+ * files of the index are damaged.
+ */
 class StreamIndexTest {
 
     private static final int STREAMS = 6;
@@ -60,7 +63,7 @@ class StreamIndexTest {
         }
 
         private void step() {
-            switch (random.nextInt(12)) {
+            switch (random.nextInt(13)) {
                 case 0 -> truncate();
                 case 1 -> log.trim(log.start() + random.nextLong(Math.min(committed, log.durable()) - log.start() + 1));
                 case 2 -> restart();
@@ -69,6 +72,7 @@ class StreamIndexTest {
                     log.force();
                     committed = committed + random.nextLong(log.end() - committed + 1);
                 }
+                case 6 -> disk.ifPresent(this::damageSometimes);
                 default -> append();
             }
             if (random.nextBoolean()) {
@@ -104,13 +108,11 @@ class StreamIndexTest {
 
         private void damageSometimes(SimulatedDisk files) {
             List<String> parts = files.list().stream()
-                    .filter(name -> name.endsWith(".streams"))
+                    .filter(name -> name.endsWith("streams"))
                     .toList();
             if (!parts.isEmpty() && random.nextInt(3) == 0) {
                 String part = parts.get(random.nextInt(parts.size()));
-                byte[] content = files.content(part);
-                content[random.nextInt(content.length)] ^= 1;
-                files.put(part, content);
+                files.flip(part, random.nextInt(Byte.SIZE * files.content(part).length));
             }
         }
 
@@ -121,6 +123,7 @@ class StreamIndexTest {
                 committed = 0;
                 epoch++;
                 id = new UUID(1, epoch);
+                assertThat(index.end()).as("no entry of the new log is known").isNotPositive();
             }
         }
 
@@ -150,8 +153,9 @@ class StreamIndexTest {
                             .isGreaterThanOrEqualTo(all.isEmpty() ? -1 : all.last());
                 }
                 boolean lacks = from < start && !all.subSet(from, start).isEmpty();
+                boolean mayLack = index.mayLack(name, from);
                 if (lacks || from >= index.knownFrom()) {
-                    assertThat(index.mayLack(name, from))
+                    assertThat(mayLack)
                             .as("%s lacks entries from %d on", name, from)
                             .isEqualTo(lacks);
                 }
@@ -181,6 +185,35 @@ class StreamIndexTest {
     @Test
     void shouldKnowTheStreamsOfALogInMemory() {
         Seeds.each(300, random -> run(new Model(random, false)));
+    }
+
+    /** A part of many blocks, so that most reads do not touch the damage. */
+    @Test
+    void shouldRebuildALargePartThatIsDamagedWhileItIsOpen() {
+        int streams = 1_000;
+        Seeds.each(20, random -> {
+            SimulatedDisk disk = new SimulatedDisk();
+            Log log = new InMemoryLog(1 << 20);
+            for (int i = 0; i < 2 * streams; i++) {
+                log.append(1, 0, RecordFormat.label("", "s" + i % streams), List.of(new byte[1]));
+            }
+            StreamIndex index = new StreamIndex(
+                    log,
+                    log::end,
+                    () -> Optional.of(new UUID(1, 1)),
+                    Optional.of(disk),
+                    new StreamIndex.Limits(streams, 2 * streams),
+                    (name, offset) -> {});
+            index.extend();
+            byte[] intact = disk.content(StreamPart.name(0));
+
+            disk.flip(StreamPart.name(0), random.nextInt(Byte.SIZE * intact.length));
+
+            for (int i = 0; i < streams; i++) {
+                assertThat(index.between("s" + i, 0, log.end(), 9)).containsExactly(i, i + streams);
+            }
+            assertThat(disk.content(StreamPart.name(0))).isEqualTo(intact);
+        });
     }
 
     private static void run(Model model) {

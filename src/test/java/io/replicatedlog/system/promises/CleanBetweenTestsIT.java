@@ -70,6 +70,18 @@ class CleanBetweenTestsIT {
         }
     }
 
+    @RepeatedTest(5)
+    void shouldForgetStreamsWithTheLog() {
+        LogClient primary = cluster.primary().client();
+        assertThat(primary.post("/api/test/clean", "").status()).isEqualTo(200);
+
+        Answer first = primary.post(
+                "/api/v1/append", "{\"message\":\"placed\",\"stream\":\"order\",\"expect\":{\"order\":null}}");
+
+        assertThat(first.status()).as(first.body()).isEqualTo(200);
+        assertThat(primary.messages("order")).containsExactly("placed");
+    }
+
     private static void block(LibertyNode node, boolean enable) {
         assertThat(node.client()
                         .post("/api/test/replication_block", "{\"enable\":" + enable + "}")
