@@ -6,6 +6,7 @@ import io.replicatedlog.system.fixture.LogClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -52,6 +53,28 @@ final class Wrk {
     /** Gets the same path repeatedly. */
     static Result get(String url, int connections, int seconds) {
         return run(url, connections, seconds, "wrk.method = 'GET'\n");
+    }
+
+    /**
+     * Sends requests in which {@code %d} is a random number below {@code bound}.
+     *
+     * @param json to post; empty to get the path
+     */
+    static Result numbered(String url, int connections, int seconds, String path, String json, int bound) {
+        return run(
+                url,
+                connections,
+                seconds,
+                String.format(Locale.ROOT, """
+                local threads = 0
+                function setup(thread) threads = threads + 1; thread:set('seed', threads) end
+                function init() math.randomseed(seed) end
+                wrk.headers['Content-Type'] = 'application/json'
+                function request()
+                  local number = math.random(0, %d)
+                  return wrk.format('%s', string.format([[%s]], number), nil, string.format([[%s]], number))
+                end
+                """, bound - 1, json.isEmpty() ? "GET" : "POST", path, json));
     }
 
     private static Result run(String url, int connections, int seconds, String lua) {
