@@ -6,6 +6,9 @@ import java.util.concurrent.CompletableFuture;
 /** The position of one client in what it follows. Not thread-safe. */
 interface EventCursor {
 
+    /** Called first, on a thread that may wait for the disk. */
+    default void start() {}
+
     /** The next events as text; empty if the client has received everything that there is. */
     Optional<String> next();
 

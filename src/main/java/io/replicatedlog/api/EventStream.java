@@ -77,6 +77,7 @@ final class EventStream implements Runnable {
     @Override
     public void run() {
         run(() -> {
+            cursor.start();
             send("retry: " + RETRY_MS + "\n" + cursor.idle());
             return sendAll(false);
         });

@@ -15,6 +15,9 @@ import java.util.function.LongFunction;
  */
 final class StreamCursor implements EventCursor {
 
+    /** In place of an offset: starts with the newest entry of the stream. */
+    static final long NEWEST = -1;
+
     private static final int PAGE_ENTRIES = 100;
     private static final int PAGE_BYTES = 256 * 1024;
 
@@ -29,7 +32,7 @@ final class StreamCursor implements EventCursor {
 
     /**
      * @param endBefore as for {@link LogCursor}
-     * @param next the first offset that the client has not examined
+     * @param next the first offset that the client has not examined, or {@link #NEWEST}
      */
     StreamCursor(Log log, NamedStreams streams, String name, LongFunction<OptionalLong> endBefore, long next) {
         this.log = log;
@@ -37,6 +40,16 @@ final class StreamCursor implements EventCursor {
         this.name = name;
         this.endBefore = endBefore;
         this.next = next;
+    }
+
+    @Override
+    public void start() {
+        if (next == NEWEST) {
+            NamedStreams.Page newest = streams.last(name);
+            next = newest.entries().isEmpty()
+                    ? newest.next()
+                    : newest.entries().get(0).offset();
+        }
     }
 
     @Override

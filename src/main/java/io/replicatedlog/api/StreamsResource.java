@@ -288,18 +288,14 @@ public class StreamsResource {
         AppendMessages.requireStream(name);
         ReadParameters.refuseLinearizable(level);
         requireCommitted(level);
-        long first = ReadParameters.resumed(lastEventId, reconnected).orElseGet(() -> firstEvent(name, from));
+        long first = ReadParameters.resumed(lastEventId, reconnected).orElseGet(() -> firstEvent(from));
         events.open(request.getAsyncContext(), name, first, ReadParameters.leftMs(security));
     }
 
-    private long firstEvent(String name, String from) {
-        if (!LAST.equals(from)) {
-            return parameters.from(from, ReadLevel.COMMITTED).getAsLong();
-        }
-        NamedStreams.Page newest = node.streams().last(name);
-        return newest.entries().isEmpty()
-                ? newest.next()
-                : newest.entries().get(0).offset();
+    private long firstEvent(String from) {
+        return LAST.equals(from)
+                ? StreamCursor.NEWEST
+                : parameters.from(from, ReadLevel.COMMITTED).getAsLong();
     }
 
     private static void requireCommitted(String level) {

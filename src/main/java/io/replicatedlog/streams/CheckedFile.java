@@ -1,7 +1,6 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.DiskFile;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -10,7 +9,7 @@ import java.util.zip.CRC32C;
  * A file that never changes, with a checksum of each block in memory. A read of a few bytes thus detects damage that occurred after the
  * file was opened. Thread-safe.
  */
-final class CheckedFile implements Closeable {
+final class CheckedFile implements StreamPart.Bytes {
 
     private static final int BLOCK_BYTES = 2048;
 
@@ -28,16 +27,13 @@ final class CheckedFile implements Closeable {
         }
     }
 
-    int size() {
+    @Override
+    public int size() {
         return size;
     }
 
-    /**
-     * Reads bytes of the intact content.
-     *
-     * @throws IOException if the bytes are unreadable or damaged
-     */
-    ByteBuffer read(int position, int bytes) throws IOException {
+    @Override
+    public ByteBuffer read(int position, int bytes) throws IOException {
         int firstBlock = position / BLOCK_BYTES;
         int endBlock = blocks(position + bytes);
         int from = firstBlock * BLOCK_BYTES;

@@ -166,7 +166,11 @@ public final class NamedStreams {
             return new Page(List.of(), end);
         }
         List<Entry> entries = new ArrayList<>();
-        log.read(last, 1, 1).forEach(entries::add);
+        try {
+            log.read(last, 1, 1).forEach(entries::add);
+        } catch (TrimmedException e) {
+            return last(name); // trimmed since the check above
+        }
         return new Page(entries, Math.max(end, last + 1)); // the index may have grown since
     }
 

@@ -110,7 +110,8 @@ final class StreamFiles {
         }
         StreamPart rebuilt;
         try {
-            rebuilt = write(new StreamPart.Range(old.log(), first, old.end(), old.epoch()), scan(first, old.end()));
+            rebuilt =
+                    writeOrKeep(new StreamPart.Range(old.log(), first, old.end(), old.epoch()), scan(first, old.end()));
         } catch (TrimmedException e) {
             return Optional.empty();
         }
@@ -122,6 +123,16 @@ final class StreamFiles {
         LOG.warning("Rebuilt the stream index " + disk.locate(StreamPart.name(old.first())) + " from the log: "
                 + cause.getMessage());
         return Optional.of(rebuilt);
+    }
+
+    /** Reads continue on a full disk, so a part that cannot be written stays in memory until the next start. */
+    private StreamPart writeOrKeep(StreamPart.Range range, Map<String, Offsets> streams) {
+        try {
+            return write(range, streams);
+        } catch (IOException e) {
+            LOG.warning("Cannot write a rebuilt part of the index of streams; it stays in memory: " + e.getMessage());
+            return StreamPart.inMemory(range, streams);
+        }
     }
 
     /** Reads the offsets of each stream in {@code [first, end)} from the log. */

@@ -136,9 +136,13 @@ final class StreamIndex {
 
     /** All committed entries below this offset are in the index; -1 while it has entries of a log that was replaced. */
     long end() {
-        boolean isReplaced = logId.get().filter(now -> !now.equals(id)).isPresent();
+        boolean isReplaced = isOfReplacedLog();
         long known = end;
         return isReplaced && known > 0 ? -1 : known;
+    }
+
+    private boolean isOfReplacedLog() {
+        return logId.get().filter(now -> !now.equals(id)).isPresent();
     }
 
     /**
@@ -172,9 +176,10 @@ final class StreamIndex {
         }
     }
 
-    private long extend(long wanted) {
+    private long extend(long asked) {
         try {
             follow();
+            long wanted = Math.min(asked, committedEnd.getAsLong()); // lower if the log was replaced meanwhile
             while (end < wanted && !isClosed) {
                 Records page = log.read(end, (int) Math.min(PAGE_ENTRIES, wanted - end), PAGE_BYTES);
                 if (page.isEmpty()) {
@@ -192,7 +197,11 @@ final class StreamIndex {
     }
 
     private synchronized boolean isCurrent(long wanted) {
-        return isLoaded && end == wanted && epoch == log.epochBefore(end) && !hasTrimmed(log.start());
+        return isLoaded
+                && !isOfReplacedLog()
+                && end == wanted
+                && epoch == log.epochBefore(end)
+                && !hasTrimmed(log.start());
     }
 
     /** Returns whether the index has offsets that it can delete, because they are below the start of the log. */
@@ -228,6 +237,7 @@ final class StreamIndex {
             end = recentFrom;
             epoch = log.epochBefore(end);
             knownFrom = end;
+            sweptTo = 0;
             id = now;
             recentEntries = 0;
             recentBytes = 0;
@@ -400,27 +410,30 @@ final class StreamIndex {
     }
 
     /**
-     * Replaces a part that could not be read with one that is built from the log.
+     * Replaces a part that could not be read with one that is built from the log. The caller holds {@link #extending}.
      *
-     * @return empty if the log no longer has its entries
+     * @return empty if its entries are trimmed
      */
     private Optional<StreamPart> rebuild(StreamPart damaged, IOException cause) throws IOException {
-        extending.lock();
-        try {
-            while (!isClosed) {
-                follow();
-                if (!parts.contains(damaged)) { // trimmed, or rebuilt by another reader
-                    return parts.stream()
-                            .filter(part ->
-                                    part.range().end() == damaged.range().end())
-                            .findAny();
-                }
-                files.orElseThrow().rebuild(damaged, cause).ifPresent(rebuilt -> replace(damaged, rebuilt));
+        StreamPart.Range range = damaged.range();
+        while (!isClosed) {
+            follow();
+            if (!range.log().equals(id)) {
+                throw new IOException("the log was replaced", cause);
             }
-            throw cause;
-        } finally {
-            extending.unlock();
+            if (range.end() <= log.start()) {
+                return Optional.empty();
+            }
+            StreamPart current = parts.stream()
+                    .filter(part -> part.range().end() == range.end())
+                    .findAny()
+                    .orElseThrow(() -> cause);
+            if (!current.equals(damaged)) {
+                return Optional.of(current);
+            }
+            files.orElseThrow().rebuild(damaged, cause).ifPresent(rebuilt -> replace(damaged, rebuilt));
         }
+        throw cause;
     }
 
     private synchronized void replace(StreamPart damaged, StreamPart rebuilt) {
@@ -484,11 +497,14 @@ final class StreamIndex {
         try {
             return part.between(name, from, until, most);
         } catch (IOException damage) {
+            extending.lock();
             try {
                 Optional<StreamPart> rebuilt = rebuild(part, damage);
                 return rebuilt.isPresent() ? rebuilt.get().between(name, from, until, most) : new long[0];
             } catch (IOException e) {
                 throw StorageException.failed("The index of streams can be neither read nor rebuilt", e);
+            } finally {
+                extending.unlock();
             }
         }
     }

@@ -47,7 +47,7 @@ final class StreamPart implements Closeable {
 
     private final Range range;
     private final int count;
-    private final CheckedFile file;
+    private final Bytes file;
 
     /**
      * The entries that a part covers.
@@ -57,7 +57,32 @@ final class StreamPart implements Closeable {
      */
     record Range(UUID log, long first, long end, long epoch) {}
 
-    private StreamPart(Range range, int count, CheckedFile file) {
+    /** The encoded part. */
+    interface Bytes extends Closeable {
+        int size();
+
+        /** @throws IOException if the bytes are unreadable or damaged */
+        ByteBuffer read(int position, int bytes) throws IOException;
+    }
+
+    private record InMemory(ByteBuffer content) implements Bytes {
+        @Override
+        public int size() {
+            return content.limit();
+        }
+
+        @Override
+        public ByteBuffer read(int position, int bytes) {
+            return content.slice(position, bytes);
+        }
+
+        @Override
+        public void close() {
+            // There is no file.
+        }
+    }
+
+    private StreamPart(Range range, int count, Bytes file) {
         this.range = range;
         this.count = count;
         this.file = file;
@@ -79,6 +104,11 @@ final class StreamPart implements Closeable {
         byte[] content = encode(range, streams);
         disk.replace(name(range.first()), content);
         return new StreamPart(range, streams.size(), new CheckedFile(disk.open(name(range.first())), content));
+    }
+
+    /** A part without a file, for a disk that refuses it. */
+    static StreamPart inMemory(Range range, Map<String, Offsets> streams) {
+        return new StreamPart(range, streams.size(), new InMemory(ByteBuffer.wrap(encode(range, streams))));
     }
 
     /**

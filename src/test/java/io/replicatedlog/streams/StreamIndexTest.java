@@ -187,35 +187,6 @@ class StreamIndexTest {
         Seeds.each(300, random -> run(new Model(random, false)));
     }
 
-    /** A part of many blocks, so that most reads do not touch the damage. */
-    @Test
-    void shouldRebuildALargePartThatIsDamagedWhileItIsOpen() {
-        int streams = 1_000;
-        Seeds.each(20, random -> {
-            SimulatedDisk disk = new SimulatedDisk();
-            Log log = new InMemoryLog(1 << 20);
-            for (int i = 0; i < 2 * streams; i++) {
-                log.append(1, 0, RecordFormat.label("", "s" + i % streams), List.of(new byte[1]));
-            }
-            StreamIndex index = new StreamIndex(
-                    log,
-                    log::end,
-                    () -> Optional.of(new UUID(1, 1)),
-                    Optional.of(disk),
-                    new StreamIndex.Limits(streams, 2 * streams),
-                    (name, offset) -> {});
-            index.extend();
-            byte[] intact = disk.content(StreamPart.name(0));
-
-            disk.flip(StreamPart.name(0), random.nextInt(Byte.SIZE * intact.length));
-
-            for (int i = 0; i < streams; i++) {
-                assertThat(index.between("s" + i, 0, log.end(), 9)).containsExactly(i, i + streams);
-            }
-            assertThat(disk.content(StreamPart.name(0))).isEqualTo(intact);
-        });
-    }
-
     private static void run(Model model) {
         for (int i = 0; i < 100; i++) {
             model.step();

@@ -163,9 +163,9 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
 
         try (EventClient events = EventClient.of(cluster.primary().url() + sensor + "?from=last")) {
             assertThat(events.status()).contains("200");
+            assertThat(events.next().message()).isEqualTo("warm");
             client.post(sensor, "{\"message\":\"hot\"}");
 
-            assertThat(events.next().message()).isEqualTo("warm");
             assertThat(events.next().message()).isEqualTo("hot");
         }
     }
