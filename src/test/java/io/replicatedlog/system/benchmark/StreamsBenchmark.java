@@ -33,7 +33,7 @@ class StreamsBenchmark {
     private static final int CONNECTIONS = 64;
     private static final int WARM_S = Integer.getInteger("bench.warm", 60);
     private static final int MEASURED_S = 5;
-    private static final int ROUNDS = 9;
+    private static final int ROUNDS = 15;
     private static final int STARTS = 5;
 
     private static final Map<String, String> OPTIMIZING = Map.of("JVM_ARGS", "");
@@ -98,6 +98,7 @@ class StreamsBenchmark {
                         .asString(US_ASCII)
                         .isEqualTo("HTTP/1.1 200");
             }
+            append(node, APPEND, NAMED, MEASURED_S); // until the cost of the new connections is over
             return append(node, APPEND, NAMED, MEASURED_S);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
