@@ -3,7 +3,6 @@ package io.replicatedlog.streams;
 import io.replicatedlog.log.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * A file that never changes, with a checksum of each block in memory. A read of a few bytes thus detects damage that occurred after the
@@ -52,9 +51,7 @@ final class CheckedFile implements StreamPart.Bytes {
     }
 
     private static int checksum(byte[] bytes, int block) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, block * BLOCK_BYTES, Math.min(BLOCK_BYTES, bytes.length - block * BLOCK_BYTES));
-        return (int) crc.getValue();
+        return Checksum.of(bytes, block * BLOCK_BYTES, Math.min(BLOCK_BYTES, bytes.length - block * BLOCK_BYTES));
     }
 
     @Override

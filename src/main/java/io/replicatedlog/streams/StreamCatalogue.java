@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * All streams up to the end of the last {@link StreamPart}, in a file beside the parts. It saves a start from reading all of them.
@@ -93,8 +92,6 @@ record StreamCatalogue(UUID log, long first, long end, long knownFrom, long forg
     }
 
     private static int checksum(byte[] bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, bytes.length - CRC_BYTES);
-        return (int) crc.getValue();
+        return Checksum.of(bytes, 0, bytes.length - CRC_BYTES);
     }
 }

@@ -4,6 +4,7 @@ import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.LogPages;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -140,8 +141,7 @@ final class StreamFiles {
         Map<String, Offsets> streams = new HashMap<>();
         long offset = first;
         while (offset < end) {
-            Records page =
-                    log.read(offset, (int) Math.min(StreamIndex.PAGE_ENTRIES, end - offset), StreamIndex.PAGE_BYTES);
+            Records page = LogPages.next(log, offset, end);
             if (page.isEmpty()) {
                 throw new IOException("the log ends before offset " + end);
             }

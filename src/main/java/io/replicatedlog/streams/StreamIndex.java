@@ -7,6 +7,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.LogPages;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,9 +35,6 @@ import java.util.stream.Stream;
 final class StreamIndex {
 
     private static final Logger LOG = Logger.getLogger(StreamIndex.class.getName());
-
-    static final int PAGE_ENTRIES = 1_000;
-    static final int PAGE_BYTES = 256 * 1024;
 
     /** The number of bytes of records after which a part is written, so that a restart reads no more of the log again. */
     private static final long PART_BYTES = 256L << 20;
@@ -181,7 +179,7 @@ final class StreamIndex {
             follow();
             long wanted = Math.min(asked, committedEnd.getAsLong()); // lower if the log was replaced meanwhile
             while (end < wanted && !isClosed) {
-                Records page = log.read(end, (int) Math.min(PAGE_ENTRIES, wanted - end), PAGE_BYTES);
+                Records page = LogPages.next(log, end, wanted);
                 if (page.isEmpty()) {
                     break;
                 }

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 
 /**
  * The streams of a range of the log, in a file that never changes. Big-endian:
@@ -131,7 +130,7 @@ final class StreamPart implements Closeable {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return bytes.length >= HEADER_BYTES + CRC_BYTES
                 && in.getInt(0) == MAGIC
-                && in.getInt(bytes.length - CRC_BYTES) == checksum(bytes, bytes.length - CRC_BYTES);
+                && in.getInt(bytes.length - CRC_BYTES) == Checksum.of(bytes, 0, bytes.length - CRC_BYTES);
     }
 
     Range range() {
@@ -231,7 +230,7 @@ final class StreamPart implements Closeable {
         byte[] encoded = Arrays.copyOf(head.array(), table + offsets.size() + CRC_BYTES);
         System.arraycopy(offsets.toByteArray(), 0, encoded, table, offsets.size());
         int checked = encoded.length - CRC_BYTES;
-        ByteBuffer.wrap(encoded).putInt(checked, checksum(encoded, checked));
+        ByteBuffer.wrap(encoded).putInt(checked, Checksum.of(encoded, 0, checked));
         return encoded;
     }
 
@@ -276,12 +275,6 @@ final class StreamPart implements Closeable {
         hash = (hash ^ hash >>> 33) * 0xFF51AFD7ED558CCDL;
         hash = (hash ^ hash >>> 33) * 0xC4CEB9FE1A85EC53L;
         return hash ^ hash >>> 33;
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 
     @Override

@@ -31,6 +31,7 @@ final class Allocations implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         jcmd(
+                this.pid,
                 "JFR.start",
                 "name=allocations",
                 "settings=none",
@@ -40,7 +41,7 @@ final class Allocations implements AutoCloseable {
 
     /** Stops the measurement and returns the bytes. Threads that started and ended in between are not counted. */
     long stop() {
-        jcmd("JFR.stop", "name=allocations", "filename=" + recording);
+        jcmd(pid, "JFR.stop", "name=allocations", "filename=" + recording);
         Map<Long, long[]> ofThreads = new HashMap<>();
         try {
             for (RecordedEvent event : RecordingFile.readAllEvents(recording)) {
@@ -65,7 +66,13 @@ final class Allocations implements AutoCloseable {
         Files.delete(recording);
     }
 
-    private void jcmd(String... arguments) {
+    /** The bytes that a process still uses after a full collection: the total in the last line of its class histogram. */
+    static long liveBytes(long pid) {
+        String histogram = jcmd(Long.toString(pid), "GC.class_histogram").strip();
+        return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+    }
+
+    private static String jcmd(String pid, String... arguments) {
         try {
             List<String> command = Stream.concat(
                             Stream.of(
@@ -78,6 +85,7 @@ final class Allocations implements AutoCloseable {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.waitFor()).as(output).isZero();
+            return output;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

@@ -257,7 +257,7 @@ class StorageBenchmark {
                 .until(() -> acknowledged(cluster) >= entries);
     }
 
-    private static double median(double[] values) {
+    static double median(double[] values) {
         return Arrays.stream(values).sorted().toArray()[values.length / 2];
     }
 

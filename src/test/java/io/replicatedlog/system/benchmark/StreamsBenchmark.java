@@ -1,6 +1,7 @@
 package io.replicatedlog.system.benchmark;
 
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
+import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -14,7 +15,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,7 +136,7 @@ class StreamsBenchmark {
                 ENTRIES / STREAMS, title, pages.p50Ms(), pages.p99Ms());
     }
 
-    private static void measureStarts(String title, LibertyNode node) throws IOException {
+    private static void measureStarts(String title, LibertyNode node) {
         double[] readyS = new double[STARTS];
         double[] pageS = new double[STARTS];
         for (int i = 0; i < STARTS; i++) {
@@ -149,19 +149,6 @@ class StreamsBenchmark {
         }
         say(
                 "start after SIGKILL %s: ready after %.1f s, first page after %.1f s; live heap %d MB",
-                title, median(readyS), median(pageS), liveHeapMb(node));
-    }
-
-    /** The total in the last line of a class histogram, which follows a full collection. */
-    private static long liveHeapMb(LibertyNode node) throws IOException {
-        Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        Process histogram =
-                new ProcessBuilder(jcmd.toString(), Long.toString(node.pid()), "GC.class_histogram").start();
-        String output = new String(histogram.getInputStream().readAllBytes(), US_ASCII).strip();
-        return Long.parseLong(output.substring(output.lastIndexOf(' ') + 1)) / 1_000_000;
-    }
-
-    private static double median(double[] values) {
-        return DoubleStream.of(values).sorted().toArray()[values.length / 2];
+                title, median(readyS), median(pageS), Allocations.liveBytes(node.pid()) / 1_000_000);
     }
 }
