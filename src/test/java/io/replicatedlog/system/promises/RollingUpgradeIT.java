@@ -26,6 +26,7 @@ class RollingUpgradeIT {
             List.of("/", "/health", "/health/started", "/health/live", "/health/ready", "/metrics", "/openapi");
 
     private static final String ORDER = "/api/v1/streams/order-17";
+    private static final Duration ELECTION = Duration.ofMinutes(1);
 
     @Test
     void shouldFormAClusterWithANodeOfTheLastReleaseInEitherRole() throws IOException {
@@ -57,7 +58,8 @@ class RollingUpgradeIT {
                     .isEqualTo("no");
 
             upgrade(old);
-            awaitAppends(updated, old); // a primary that is stopped transfers its leadership
+            awaitEitherAsPrimary(old, updated);
+            assertBecomesPrimary(updated, old, messages);
             assertBecomesPrimary(old, updated, messages);
             for (LibertyNode node : List.of(old, updated)) {
                 assertThat(node.client().messages("order-17")).containsExactly("placed");
@@ -74,13 +76,22 @@ class RollingUpgradeIT {
         node.launch().awaitReady();
     }
 
-    /** Waits until the primary accepts appends and the secondary knows the primary's URL. */
+    /**
+     * Waits for the election after a restart, which either of two members may win. A stopping primary can transfer its
+     * leadership only with its own vote, and may close its port before it is asked for that vote.
+     */
+    private static void awaitEitherAsPrimary(LibertyNode one, LibertyNode other) {
+        await("either node is the primary").atMost(ELECTION).until(() -> leads(one, other) || leads(other, one));
+    }
+
     private static void awaitAppends(LibertyNode primary, LibertyNode secondary) {
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
-            assertThat(primary.client().cluster().getString("role")).isEqualTo("PRIMARY");
-            assertThat(primary.client().mode()).isEqualTo("READ_WRITE");
-            assertThat(secondary.client().cluster().getString("primary", "")).isEqualTo(primary.url());
-        });
+        await(primary.name() + " is the primary").atMost(ELECTION).until(() -> leads(primary, secondary));
+    }
+
+    /** Returns whether the primary accepts appends and the secondary knows the primary's URL. */
+    private static boolean leads(LibertyNode primary, LibertyNode secondary) {
+        return primary.leads()
+                && secondary.client().cluster().getString("primary", "").equals(primary.url());
     }
 
     /** Checks that monitoring finds the same paths and metrics on both nodes, each of which has been the primary. */
