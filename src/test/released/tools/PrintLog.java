@@ -18,7 +18,7 @@ public class PrintLog {
                         Long.toString(entry.epoch()),
                         Long.toString(entry.timestamp()),
                         Integer.toString(entry.group()),
-                        entry.key().isEmpty() ? "-" : entry.key(),
+                        (entry.key().isEmpty() ? "-" : entry.key()) + (entry.stream().isEmpty() ? "" : "@" + entry.stream()),
                         entry.message()));
             }
         }

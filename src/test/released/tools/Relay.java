@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
 public class Relay {
 
     private static final int MAGIC = 0x524C4237;
+    private static final int MAX_EXAMPLE_BYTES = 16 * 1024;
     private static final Pattern MEMBER = Pattern.compile("\"([A-Za-z]+)\":");
     private static final Set<String> OF_THE_CONNECTION =
             Set.of("connection", "content-length", "host", "transfer-encoding", "upgrade", "http2-settings", "expect");
@@ -81,9 +82,9 @@ public class Relay {
     private synchronized void write(HttpExchange call, byte[] body, HttpResponse<byte[]> answer) throws IOException {
         String sent = call.getRequestHeaders().getFirst("Content-Type");
         String answered = answer.headers().firstValue("Content-Type").orElse("-");
-        String shape = call.getRequestMethod() + call.getRequestURI().getPath() + shape(body) + answer.statusCode()
+        String shape = call.getRequestMethod() + call.getRequestURI().getPath().replaceFirst("/streams/.*", "/streams") + shape(body) + answer.statusCode()
                 + shape(answer.body());
-        if (shapes.add(shape)) {
+        if (body.length <= MAX_EXAMPLE_BYTES && shapes.add(shape)) {
             Files.writeString(
                     file,
                     "> " + call.getRequestMethod() + " " + call.getRequestURI() + " " + (body.length == 0 ? "-" : sent)
@@ -101,7 +102,8 @@ public class Relay {
             int holders = batch.get(100);
             int members = batch.getInt(103);
             int records = body.length - 107 - 24 * holders - batch.getShort(101) - members;
-            return " " + holders + (members > 0) + (records > 0) + (batch.getLong(68) > 0) + (batch.getLong(60) > 0);
+            return " " + holders + (members > 0) + (records > 0) + (batch.getLong(68) > 0) + (batch.getLong(60) > 0)
+                    + new String(body, UTF_8).contains("\0order-"); // a record with the name of a stream
         }
         String text = new String(body, UTF_8);
         return text.startsWith("{")

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.Records;
+import io.replicatedlog.released.Release;
 import io.replicatedlog.runtime.Liveness;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
@@ -12,7 +13,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -21,17 +22,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The compatibility of the calls between nodes with the last release, whose calls were recorded
+ * The compatibility of the calls between nodes with every release, whose calls were recorded
  * ({@code src/test/released/README.md}). During a rolling upgrade, nodes of both releases call each other: this release
  * must read the recorded calls, and write the same ones.
  */
 class RecordedCallsTest {
 
-    private static final Path CALLS = Path.of("src", "test", "released", "calls.txt");
     private static final Set<String> OF_EVERY_PROBLEM = Set.of("type", "title", "status", "detail", "appended");
 
     /** Forwarded requests of clients; they have the form of the public API. */
-    private static final Set<String> FORWARDED = Set.of("POST /api/v1/append", "POST /api/v1/cluster/primary");
+    private static final Set<String> FORWARDED =
+            Set.of("POST /api/v1/append", "POST /api/v1/streams/order-1", "POST /api/v1/cluster/primary");
 
     private static final String INTERNAL = "/api/v1/internal/";
 
@@ -41,13 +42,14 @@ class RecordedCallsTest {
      * @param operation method and path
      * @param query the query string; empty for none
      */
-    private record Call(String operation, String query, byte[] request, int status, byte[] answer) {
+    private record Call(Release release, String operation, String query, byte[] request, int status, byte[] answer) {
 
-        static Call parse(String text) {
+        static Call parse(Release release, String text) {
             String[] lines = text.split("\n");
             String[] sent = lines[0].split(" ");
             String[] url = sent[2].split("\\?", 2);
             return new Call(
+                    release,
                     sent[1] + " " + url[0],
                     url.length == 1 ? "" : url[1],
                     body(lines[1]),
@@ -74,15 +76,19 @@ class RecordedCallsTest {
 
         @Override
         public String toString() {
-            return operation + " " + status;
+            return release + " " + operation + " " + status;
         }
     }
 
     private static List<Call> calls() throws IOException {
-        return Stream.of(Files.readString(CALLS).split("\n\n"))
-                .map(Call::parse)
-                .filter(call -> !FORWARDED.contains(call.operation()))
-                .toList();
+        List<Call> calls = new ArrayList<>();
+        for (Release release : Release.values()) {
+            Stream.of(Files.readString(release.file("calls.txt")).split("\n\n"))
+                    .map(text -> Call.parse(release, text))
+                    .filter(call -> !FORWARDED.contains(call.operation()))
+                    .forEach(calls::add);
+        }
+        return calls;
     }
 
     private static Stream<Call> accepted() throws IOException {

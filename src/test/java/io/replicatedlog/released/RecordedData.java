@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Data directories and backups that the last release wrote; {@code src/test/released/README.md} describes how. */
-public final class RecordedData {
-
-    private static final Path DATA = Path.of("src", "test", "released", "data");
+/** Data directories and backups that a release wrote; {@code src/test/released/README.md} describes how. */
+public record RecordedData(Release release) {
 
     /** A node that was the last member of its log. */
     public static final String ALONE = "alone";
@@ -20,17 +18,23 @@ public final class RecordedData {
     /** One of three members, which was not the primary. */
     public static final String SECONDARY = "secondary";
 
-    public static final Path FULL_BACKUP = DATA.resolve("full.backup");
+    public Path fullBackup() {
+        return file("full.backup");
+    }
 
     /** The same backup, continued by a later one. */
-    public static final Path CONTINUED_BACKUP = DATA.resolve("continued.backup");
+    public Path continuedBackup() {
+        return file("continued.backup");
+    }
 
-    private RecordedData() {}
+    private Path file(String name) {
+        return release.file("data").resolve(name);
+    }
 
     /** Copies a data directory, so that a test can change it. */
-    public static Path copy(String node, Path to) throws IOException {
+    public Path copy(String node, Path to) throws IOException {
         Files.createDirectories(to);
-        try (Stream<Path> files = Files.list(DATA.resolve(node))) {
+        try (Stream<Path> files = Files.list(file(node))) {
             for (Path file : files.toList()) {
                 Files.copy(file, to.resolve(file.getFileName()));
             }
@@ -38,18 +42,18 @@ public final class RecordedData {
         return to;
     }
 
-    /** The entries that the last release read from the data directory, in the form of {@link #line}. */
-    public static List<String> entries(String node) throws IOException {
-        return Files.readAllLines(DATA.resolve(node + ".entries"), UTF_8);
+    /** The entries that the release read from the data directory, in the form of {@link #line}. */
+    public List<String> entries(String node) throws IOException {
+        return Files.readAllLines(file(node + ".entries"), UTF_8);
     }
 
     /** The lines of a node's identity file. */
-    public static List<String> identity(String node) throws IOException {
-        return Files.readAllLines(DATA.resolve(node).resolve("identity"), UTF_8);
+    public List<String> identity(String node) throws IOException {
+        return Files.readAllLines(file(node).resolve("identity"), UTF_8);
     }
 
     /** The URL of the last primary. */
-    public static String url(String node) throws IOException {
+    public String url(String node) throws IOException {
         return identity(node).stream()
                 .filter(line -> line.startsWith("primary "))
                 .findFirst()
@@ -65,7 +69,7 @@ public final class RecordedData {
                 Long.toString(entry.epoch()),
                 Long.toString(entry.timestamp()),
                 Integer.toString(entry.group()),
-                entry.key().isEmpty() ? "-" : entry.key(),
+                (entry.key().isEmpty() ? "-" : entry.key()) + (entry.stream().isEmpty() ? "" : "@" + entry.stream()),
                 entry.message());
     }
 }

@@ -17,13 +17,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** A node opens all data of the last release, without any other node. */
+/** A node opens all data of every release, without any other node. */
 class StoredDataTest {
 
     private static final SegmentedLog.Limits LIMITS = new SegmentedLog.Limits(4096, 0);
@@ -31,15 +33,22 @@ class StoredDataTest {
     @TempDir
     private Path directory;
 
+    private static Stream<Arguments> directories() {
+        return Stream.of(Release.values())
+                .flatMap(release ->
+                        Stream.of(RecordedData.ALONE, RecordedData.SECONDARY).map(node -> Arguments.of(release, node)));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {RecordedData.ALONE, RecordedData.SECONDARY})
-    void shouldOpenADataDirectory(String node) throws IOException {
-        RecordedData.copy(node, directory);
+    @MethodSource("directories")
+    void shouldOpenADataDirectory(Release release, String node) throws IOException {
+        RecordedData data = new RecordedData(release);
+        data.copy(node, directory);
 
         try (Storage storage = open()) {
             assertThat(storage.failure()).isEmpty();
-            assertThat(lines(storage.log())).isEqualTo(RecordedData.entries(node));
-            assertThat(describe(storage.identity().load())).isSubsetOf(RecordedData.identity(node));
+            assertThat(lines(storage.log())).isEqualTo(data.entries(node));
+            assertThat(describe(storage.identity().load())).isSubsetOf(data.identity(node));
         }
     }
 
@@ -71,17 +80,19 @@ class StoredDataTest {
                 "members " + identity.members().orElseThrow().text());
     }
 
-    /** Both backups were made before the log was trimmed, and so start at a lower offset. */
-    @Test
-    void shouldRestoreFullAndContinuedBackups() throws IOException {
-        List<String> trimmed = RecordedData.entries(RecordedData.ALONE);
-        Restore.run(RecordedData.CONTINUED_BACKUP, directory.resolve("continued"));
-        Restore.run(RecordedData.FULL_BACKUP, directory.resolve("full"));
+    /** Both backups were made before the last trim, and so start at a lower offset. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldRestoreFullAndContinuedBackups(Release release) throws IOException {
+        RecordedData data = new RecordedData(release);
+        List<String> trimmed = data.entries(RecordedData.ALONE);
+        Restore.run(data.continuedBackup(), directory.resolve("continued"));
+        Restore.run(data.fullBackup(), directory.resolve("full"));
 
         List<String> continued = restored("continued");
         List<String> full = restored("full");
         assertThat(continued).startsWith(full.toArray(String[]::new)).endsWith(trimmed.toArray(String[]::new));
-        assertThat(continued.get(0)).startsWith("0 ");
+        assertThat(continued).as("with the two entries of the last trim").hasSize(trimmed.size() + 2);
         assertThat(full).hasSizeBetween(trimmed.size() / 2, continued.size() - 1);
     }
 

@@ -4,10 +4,13 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.LogClient.Answer;
 import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,59 +18,113 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Rolling upgrade: nodes of the last release and of this one form a cluster, with either of them as the primary. */
+/** Rolling upgrade: nodes of a recorded release and of this one form a cluster, with either of them as the primary. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class RollingUpgradeIT {
 
     private static final List<String> WATCHED =
             List.of("/", "/health", "/health/started", "/health/live", "/health/ready", "/metrics", "/openapi");
 
-    private static final String ORDER = "/api/v1/streams/order-17";
+    private static final String ORDER = "order-17";
+    private static final String STOCK = "stock-3";
     private static final Duration ELECTION = Duration.ofMinutes(1);
 
-    @Test
-    void shouldFormAClusterWithANodeOfTheLastReleaseInEitherRole() throws IOException {
-        String released = LastRelease.build().toString();
-        try (LibertyNode updated = LibertyCluster.node("upgrade", "updated", Map.of("APP_MODE", "SECONDARY"));
+    /** The expected messages of the log. */
+    private final List<String> messages = new ArrayList<>();
+
+    /** The expected messages of each stream. */
+    private final Map<String, List<String>> streams = Map.of(ORDER, new ArrayList<>(), STOCK, new ArrayList<>());
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release release) throws IOException {
+        Map<String, String> released = LastRelease.build(release);
+        String cluster = "upgrade-" + release;
+        try (LibertyNode updated = LibertyCluster.node(cluster, "updated", Map.of("APP_MODE", "SECONDARY"));
                 LibertyNode old = LibertyCluster.coldNode(
-                        "upgrade",
+                        cluster,
                         "old",
-                        Map.of("APP_MODE", "PRIMARY", "SECONDARY_URLS", updated.url(), "WLP_USER_DIR", released))) {
+                        LibertyCluster.with(
+                                released, Map.of("APP_MODE", "PRIMARY", "SECONDARY_URLS", updated.url())))) {
             updated.launch();
             old.launch().awaitReady();
             updated.awaitReady();
             awaitAppends(old, updated);
-            List<String> messages = new ArrayList<>();
+            List<LibertyNode> both = List.of(old, updated);
 
-            assertBecomesPrimary(old, updated, messages);
-            assertBecomesPrimary(updated, old, messages);
-            assertThat(updated.client()
-                            .post(ORDER, "{\"message\":\"placed\",\"w\":2}")
-                            .status())
-                    .isEqualTo(200);
-            messages.add("placed");
-            assertBecomesPrimary(old, updated, messages);
+            assertBecomesPrimary(old, updated);
+            assertServeStreams(release.hasStreams() ? both : List.of());
+            assertBecomesPrimary(updated, old);
+            assertServeStreams(release.hasStreams() ? both : List.of(updated));
+            assertBecomesPrimary(old, updated);
             assertSameMonitoring(updated, old);
-            assertThat(updated.client()
-                            .post(ORDER, "{\"message\":\"unknown to the primary\"}")
-                            .json()
-                            .getString("appended"))
-                    .isEqualTo("no");
+            if (release.hasStreams()) {
+                assertServeStreams(both);
+            } else {
+                assertThat(updated.client()
+                                .post("/api/v1/streams/" + ORDER, "{\"message\":\"unknown to the primary\"}")
+                                .json()
+                                .getString("appended"))
+                        .isEqualTo("no");
+            }
 
             upgrade(old);
             awaitEitherAsPrimary(old, updated);
-            assertBecomesPrimary(updated, old, messages);
-            assertBecomesPrimary(old, updated, messages);
-            for (LibertyNode node : List.of(old, updated)) {
-                assertThat(node.client().messages("order-17")).containsExactly("placed");
-            }
+            assertBecomesPrimary(updated, old);
+            assertBecomesPrimary(old, updated);
+            assertServeStreams(both);
         }
     }
 
-    /** Restarts a node of the last release with this version, on the same data. */
+    /** Appends to streams at each of the nodes, and checks that each of them reads the streams whole. */
+    private void assertServeStreams(List<LibertyNode> nodes) {
+        nodes.forEach(this::appendToStreams);
+        for (LibertyNode node : nodes) {
+            streams.forEach((stream, expected) -> assertThat(node.client().messages(stream))
+                    .as("%s at %s", stream, node.name())
+                    .isEqualTo(expected));
+        }
+    }
+
+    /** Appends to one stream, then to two at once under a key and a condition. Repeats that with the same key, and with another one. */
+    private void appendToStreams(LibertyNode node) {
+        String message = "message " + messages.size();
+        Answer first = node.client().append(ORDER, message, 2, 30_000);
+        assertThat(first.status()).as(first.body()).isEqualTo(200);
+        long end = first.offset() + 1;
+        String atomic = """
+                {"entries":[{"stream":"%1$s","message":"%3$s"},{"stream":"%2$s","message":"%3$s"}],"expect":{"%1$s":%4$d},"w":2}""".formatted(ORDER, STOCK, message, end);
+
+        Answer stored = await("a new primary has read the keys in its log")
+                .atMost(ELECTION)
+                .until(
+                        () -> append(node, "key-" + end, atomic),
+                        answer -> !answer.body().contains("still reading"));
+        assertThat(stored.status()).as(stored.body()).isEqualTo(200);
+        assertThat(stored.offset()).isEqualTo(end);
+        assertThat(append(node, "key-" + end, atomic).offset()).isEqualTo(end);
+        assertThat(append(node, "other-" + end, atomic).problem()).isEqualTo("end-moved");
+        for (String stream : List.of(ORDER, ORDER, STOCK)) {
+            streams.get(stream).add(message);
+            messages.add(message);
+        }
+    }
+
+    private static Answer append(LibertyNode node, String key, String json) {
+        return node.client()
+                .send(node.client()
+                        .request("/api/v1/append")
+                        .header("Content-Type", "application/json")
+                        .header("Idempotency-Key", key)
+                        .POST(BodyPublishers.ofString(json))
+                        .build());
+    }
+
+    /** Restarts a node of a release with this version, on the same data. */
     private static void upgrade(LibertyNode node) {
         node.stop();
         node.configure(Map.of(
@@ -117,7 +174,7 @@ class RollingUpgradeIT {
     }
 
     /** Makes a node the primary, and checks that the secondary follows it and forwards appends. */
-    private static void assertBecomesPrimary(LibertyNode primary, LibertyNode secondary, List<String> messages) {
+    private void assertBecomesPrimary(LibertyNode primary, LibertyNode secondary) {
         assertThat(secondary
                         .client()
                         .post("/api/v1/cluster/primary", "{\"node\":\"" + primary.url() + "\"}")
