@@ -78,7 +78,7 @@ final class Callbacks implements Executor {
     private void startRunner() {
         try {
             application.execute(this::runTasks);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             synchronized (this) {
                 if (!isRejectionLogged) {
                     isRejectionLogged = true;
@@ -94,7 +94,13 @@ final class Callbacks implements Executor {
 
     private void runTasks() {
         Thread self = Thread.currentThread();
-        runner = self;
+        synchronized (this) {
+            if (runner != null) {
+                return; // an executor that has thrown may have started a thread all the same
+            }
+            runner = self;
+            isRunning = true;
+        }
         for (int i = 0; i < MAX_TASKS_IN_A_ROW; i++) {
             Runnable task;
             synchronized (this) {
@@ -117,7 +123,7 @@ final class Callbacks implements Executor {
     private static void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) {
             LOG.log(WARNING, "A callback of the application failed", e);
         }
     }

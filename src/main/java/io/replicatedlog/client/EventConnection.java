@@ -36,6 +36,9 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
          * @param silentMs how long the node was silent, if this is the failure; 0 otherwise
          */
         void failed(String why, long silentMs);
+
+        /** The request was not sent, because the application has supplied no usable token. */
+        void lackedToken(String why);
     }
 
     private final Nodes nodes;
@@ -110,7 +113,9 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
      * Handles any answer but a stream. The future also completes after a stream, whose end {@link #onComplete} reports.
      */
     private void answered(Reply other, Throwable failure) {
-        if (other == null) {
+        if (failure instanceof BearerToken.UnusableException) {
+            listener.lackedToken(failure.getMessage());
+        } else if (other == null) {
             listener.failed(failure.toString(), 0);
         } else if (body == null) {
             listener.refused(other);

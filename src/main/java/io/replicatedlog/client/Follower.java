@@ -9,8 +9,9 @@ import java.util.concurrent.CompletionStage;
 public interface Follower extends AutoCloseable {
 
     /**
-     * Stops the delivery of events. Does not wait for a running call of the handler: {@link #ended} completes after
-     * that call.
+     * Stops the delivery of events. If the handler calls this method, the handler receives no further event. Another
+     * thread does not wait for the handler: one call of the handler may be starting or running when this method returns.
+     * That call is the last one, and {@link #ended} completes after it.
      */
     @Override
     void close();
@@ -18,7 +19,7 @@ public interface Follower extends AutoCloseable {
     /**
      * Completes when the handler receives no more events, because the follower or its client was closed. Completes
      * exceptionally with the exception that the handler has thrown, or with a {@link LogException} if the log refuses
-     * the read.
+     * the read or the client has had no usable {@linkplain LogClientBuilder#token token} for its time-out.
      */
     CompletionStage<Void> ended();
 }

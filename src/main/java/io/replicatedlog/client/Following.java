@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.client.UnavailableException.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -17,7 +18,8 @@ import java.util.logging.Logger;
  * delivered entry.
  *
  * <p>Thread-safe: all state changes run in steps, one after another. The subscriber runs on its own executor, where it
- * may block. Meanwhile the subscription reads a limited number of further events.
+ * may block. Meanwhile the subscription reads a limited number of further events. A step may run after the call that
+ * has added it has returned, so {@link #cancel} and {@link #close} first set a flag that is read before each event.
  */
 final class Following implements Flow.Subscription, EventConnection.Listener {
 
@@ -35,6 +37,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     private final Nodes nodes;
     private final String path;
     private final Level level;
+    private final long timeoutMs;
     private final Delivered delivered;
     private final Flow.Subscriber<? super LogEvent> subscriber;
     private final Executor callbacks;
@@ -64,12 +67,22 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     /** The time since which no node has sent a stream; negative while one does, and after the warning. */
     private long withoutStreamSinceMs;
 
+    /** The time since which no request had a usable token; {@code null} if the latest request had one. */
+    private Long withoutTokenSinceMs;
+
     /** Modified in steps. */
-    private volatile boolean isEnded;
+    private boolean isEnded;
+
+    /** Set by any thread once the subscriber must receive no further event. */
+    private volatile boolean isStopped;
+
+    /** Set by any thread once the subscriber must not receive the last signal either. */
+    private volatile boolean isCancelled;
 
     /**
      * @param path where the nodes send the entries
      * @param delivered the entries that the subscriber already has
+     * @param timeoutMs the time without a usable token after which the subscription fails
      * @param callbacks runs the subscriber, one signal after another
      */
     Following(
@@ -77,11 +90,13 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
             String path,
             Delivered delivered,
             Level level,
+            long timeoutMs,
             Flow.Subscriber<? super LogEvent> subscriber,
             Executor callbacks) {
         this.nodes = nodes;
         this.path = path;
         this.level = level;
+        this.timeoutMs = timeoutMs;
         this.delivered = delivered;
         this.token = new TokenGracePeriod(nodes.hasToken());
         this.subscriber = subscriber;
@@ -91,7 +106,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     /** @return completes when the subscriber receives no more signals */
     CompletableFuture<Void> start() {
         withoutStreamSinceMs = nodes.time().nowMs();
-        signal(() -> subscriber.onSubscribe(this));
+        callbacks.execute(() -> signal(() -> subscriber.onSubscribe(this)));
         return ended;
     }
 
@@ -110,44 +125,43 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
 
     @Override
     public void cancel() {
+        isCancelled = true;
+        isStopped = true;
         steps.execute(() -> end(() -> {}));
     }
 
     /** Completes the subscriber, because the client is closed. */
     void close() {
+        isStopped = true;
         steps.execute(() -> end(subscriber::onComplete));
     }
 
     private void end(Runnable lastSignal) {
         if (!isEnded) {
             isEnded = true;
+            isStopped = true;
             disconnect();
             if (cancelBackOff != null) {
                 cancelBackOff.run();
             }
             events.clear();
-            signal(() -> {
-                try {
-                    lastSignal.run();
-                } finally {
-                    ended.complete(null);
+            callbacks.execute(() -> {
+                if (!isCancelled) {
+                    signal(lastSignal);
                 }
+                ended.complete(null);
             });
         }
     }
 
-    /**
-     * Runs a method of the subscriber. A subscriber must not throw; after an exception the subscription is cancelled.
-     */
+    /** Calls a method of the subscriber. A subscriber must not throw; after an exception the subscription is cancelled. */
     private void signal(Runnable signal) {
-        callbacks.execute(() -> {
-            try {
-                signal.run();
-            } catch (RuntimeException | Error e) {
-                LOG.log(WARNING, "A subscriber threw an exception; its subscription is cancelled", e);
-                cancel();
-            }
-        });
+        try {
+            signal.run();
+        } catch (Throwable e) {
+            cancel();
+            LOG.log(WARNING, "A subscriber threw an exception; its subscription is cancelled", e);
+        }
     }
 
     /** Delivers the next events, and reads further ones, as far as the demand and the limits allow. */
@@ -171,18 +185,16 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
         }
         long nextCharacters = charactersOf(next);
         isDelivering = true;
-        signal(() -> {
-            try {
-                for (int i = 0; i < next.size() && !isEnded; i++) {
-                    subscriber.onNext(next.get(i));
-                }
-            } finally {
-                steps.execute(() -> {
-                    isDelivering = false;
-                    characters -= nextCharacters;
-                    proceed();
-                });
+        callbacks.execute(() -> {
+            for (int i = 0; i < next.size() && !isStopped; i++) {
+                LogEvent event = next.get(i);
+                signal(() -> subscriber.onNext(event));
             }
+            steps.execute(() -> {
+                isDelivering = false;
+                characters -= nextCharacters;
+                proceed();
+            });
         });
     }
 
@@ -220,6 +232,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     @Override
     public void opened() {
         token.accepted();
+        withoutTokenSinceMs = null;
         withoutStreamSinceMs = -1;
     }
 
@@ -269,6 +282,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
 
     @Override
     public void refused(Reply reply) {
+        withoutTokenSinceMs = null;
         if (token.isFinal(reply, nodes.time().nowMs())) {
             RefusedException refused = new RefusedException(ReplyJson.problem(reply));
             end(() -> subscriber.onError(refused));
@@ -282,7 +296,21 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
 
     @Override
     public void failed(String why, long silentMs) {
+        withoutTokenSinceMs = null;
         reconnect(why, 0, silentMs);
+    }
+
+    @Override
+    public void lackedToken(String why) {
+        long nowMs = nodes.time().nowMs();
+        if (withoutTokenSinceMs == null) {
+            withoutTokenSinceMs = nowMs;
+        }
+        if (nowMs - withoutTokenSinceMs >= timeoutMs) {
+            end(() -> subscriber.onError(new UnavailableException(Reason.NODES, "Timed out; " + why, null)));
+        } else {
+            reconnect(why, 0, 0);
+        }
     }
 
     private void reconnect(String why, long retryAfterMs, long silentMs) {

@@ -29,7 +29,7 @@ final class HandlerSubscriber implements Flow.Subscriber<LogEvent>, Follower {
     public void onNext(LogEvent event) {
         try {
             handler.accept(event);
-        } catch (RuntimeException | Error e) {
+        } catch (Throwable e) { // other languages let a handler throw checked exceptions
             ended.completeExceptionally(e);
             throw e;
         }

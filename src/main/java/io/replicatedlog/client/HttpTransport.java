@@ -102,11 +102,18 @@ final class HttpTransport implements Transport {
         /** The future of the JDK's HTTP client; this object until the request is sent. */
         private volatile CompletableFuture<?> sent = this;
 
+        /** Set before the request is sent. */
+        private volatile BearerToken bearer;
+
         private void send(int node, NodeRequest request, String accepted, BodyHandler<Void> body) {
             HttpRequest httpRequest;
             try {
-                httpRequest = httpRequest(node, request, accepted);
-            } catch (RuntimeException | Error e) { // the supplier of the token may throw, too
+                bearer = BearerToken.from(token);
+                httpRequest = httpRequest(node, request, accepted, bearer);
+            } catch (BearerToken.UnusableException e) {
+                completeExceptionally(e);
+                return;
+            } catch (RuntimeException | Error e) {
                 ConnectException unsent = new ConnectException("Cannot create the request: " + e);
                 unsent.initCause(e);
                 completeExceptionally(unsent);
@@ -140,7 +147,8 @@ final class HttpTransport implements Transport {
                     .filter(value -> value.matches("[0-9]{1,6}"))
                     .map(Long::parseLong)
                     .orElse(0L);
-            complete(new Reply(info.statusCode(), 1_000 * retryAfterS, body));
+            complete(new Reply(
+                    info.statusCode(), 1_000 * retryAfterS, info.statusCode() == 200 ? body : bearer.hideIn(body)));
             return null;
         }
 
@@ -154,7 +162,7 @@ final class HttpTransport implements Transport {
         }
     }
 
-    private HttpRequest httpRequest(int node, NodeRequest request, String accepted) {
+    private HttpRequest httpRequest(int node, NodeRequest request, String accepted, BearerToken bearer) {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(nodes.get(node) + request.path()))
                 .header("Accept", accepted);
         if (request.isAppend()) {
@@ -166,9 +174,7 @@ final class HttpTransport implements Transport {
                 request.since().ifPresent(end -> builder.header("Idempotency-Since", Long.toString(end)));
             }
         }
-        if (token != null) {
-            builder.header("Authorization", "Bearer " + token.get());
-        }
+        bearer.addTo(builder);
         return builder.build();
     }
 }

@@ -73,7 +73,7 @@ public class LogClient implements AutoCloseable {
      *
      * @param nodes the nodes for reads
      * @param callbacks creates an executor that runs one task after another, for each reader
-     * @param timeoutMs the time limit of a read
+     * @param timeoutMs the time limit of a read, and of a subscription without a usable token
      * @param closeTimeoutMs the time that {@link #close} waits for appends
      * @param stopThreads stops the threads of the client
      */
@@ -103,7 +103,7 @@ public class LogClient implements AutoCloseable {
      * Creates a client with default settings.
      *
      * @param nodes the URLs of the nodes, such as {@code http://localhost:8080}. One URL is enough; with all of them
-     *     the client also works while nodes are down
+     *     the client also works while nodes are down. A user name and a password in a URL are ignored
      */
     public static LogClient of(String... nodes) {
         return builder(nodes).build();
@@ -313,7 +313,8 @@ public class LogClient implements AutoCloseable {
 
     private CompletableFuture<Void> subscribe(
             String path, Delivered delivered, Level level, Flow.Subscriber<? super LogEvent> subscriber) {
-        Following following = new Following(nodes, path, delivered, level, subscriber, callbacks.get()::enqueue);
+        Following following =
+                new Following(nodes, path, delivered, level, timeoutMs, subscriber, callbacks.get()::enqueue);
         CompletableFuture<Void> ended = following.start();
         cancelOnClose(ended, following::close);
         return ended;

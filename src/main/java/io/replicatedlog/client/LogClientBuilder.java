@@ -1,9 +1,7 @@
 package io.replicatedlog.client;
 
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -31,24 +29,17 @@ public final class LogClientBuilder {
     private boolean endsAfterFailure;
 
     LogClientBuilder(String... nodes) {
-        this.nodes = Arrays.stream(nodes)
-                .map(node -> node.strip().replaceFirst("/+$", ""))
-                .toList();
-        if (this.nodes.isEmpty() || !this.nodes.stream().allMatch(LogClientBuilder::isHttp)) {
-            throw new IllegalArgumentException(
-                    "Invalid URLs of nodes " + this.nodes + ": expected one or more, such as http://localhost:8080");
-        }
-    }
-
-    private static boolean isHttp(String url) {
-        URI uri = URI.create(url);
-        return uri.getHost() != null && List.of("http", "https").contains(uri.getScheme());
+        this.nodes = NodeUrls.parse(nodes);
     }
 
     /**
      * Sets the supplier of the token that each request carries as {@code Authorization: Bearer}. The client calls the
      * supplier for each request; the supplier must not block. The application may renew an expired token up to 10 s
      * late: until then the client repeats a request that a node refuses with status 401.
+     *
+     * <p>The client removes white space and byte-order marks around the token, and sends no header for {@code null} or an
+     * empty token. If the supplier throws, or the token has other characters than printable ASCII without spaces, the client
+     * asks the supplier again. Appends, reads and followers then fail after the {@linkplain #timeout time-out}.
      */
     public LogClientBuilder token(Supplier<String> current) {
         token = current;

@@ -38,7 +38,7 @@ final class Serial implements Executor {
         do {
             try {
                 steps.remove().run();
-            } catch (RuntimeException | Error e) {
+            } catch (Throwable e) {
                 LOG.log(SEVERE, "An internal step of the client failed", e);
             }
         } while (pending.decrementAndGet() > 0);

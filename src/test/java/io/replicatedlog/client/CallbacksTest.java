@@ -3,6 +3,7 @@ package io.replicatedlog.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.runtime.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Callbacks of an application, on its own executor. */
 @Timeout(value = 30, unit = TimeUnit.SECONDS)
@@ -124,30 +127,50 @@ class CallbacksTest {
         assertThatThrownBy(waiting::join).hasRootCauseInstanceOf(TimeoutException.class);
     }
 
-    @Test
-    void shouldContinueAfterACallbackThatThrows() {
-        callbacks.execute(() -> {
-            throw new StackOverflowError("on purpose");
-        });
+    @ParameterizedTest
+    @MethodSource(Thrown.KINDS)
+    void shouldContinueAfterACallbackThatThrows(Throwable thrown) throws Exception {
+        callbacks.execute(() -> Thrown.raise(thrown));
         CompletableFuture<String> next = new CompletableFuture<>();
 
         callbacks.execute(() -> next.complete(Thread.currentThread().getName()));
 
-        assertThat(next.join()).isEqualTo("application");
+        assertThat(next.get()).isEqualTo("application");
+    }
+
+    @ParameterizedTest
+    @MethodSource(Thrown.KINDS)
+    void shouldWarnAndUseClientThreadsIfTheExecutorThrows(Throwable thrown) throws InterruptedException {
+        Callbacks refused = new Callbacks(task -> Thrown.raise(thrown), own);
+        CountDownLatch ran = new CountDownLatch(2);
+
+        try (LogLines log = new LogLines(Callbacks.class)) {
+            refused.execute(ran::countDown);
+            refused.execute(ran::countDown);
+
+            assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(log.all()).singleElement().asString().contains("executor rejects");
+        }
     }
 
     @Test
-    void shouldUseClientThreadsIfTheExecutorRejectsTasks() throws InterruptedException {
-        Callbacks refused = new Callbacks(
+    void shouldKeepTheOrderIfTheExecutorAcceptsATaskAndThrows() {
+        List<Runnable> runners = new ArrayList<>();
+        Callbacks twice = new Callbacks(
                 task -> {
-                    throw new RejectedExecutionException("full");
+                    runners.add(task);
+                    throw new RejectedExecutionException("after the task was queued");
                 },
-                own);
-        CountDownLatch ran = new CountDownLatch(2);
+                runners::add);
+        List<String> ran = new ArrayList<>();
+        twice.enqueue(() -> {
+            runners.get(1).run();
+            ran.add("first");
+        });
+        twice.enqueue(() -> ran.add("second"));
 
-        refused.execute(ran::countDown);
-        refused.execute(ran::countDown);
+        runners.get(0).run();
 
-        assertThat(ran.await(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(ran).containsExactly("first", "second");
     }
 }

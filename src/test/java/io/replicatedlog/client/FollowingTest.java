@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchException;
 
 import io.replicatedlog.client.LogEvent.Cut;
 import io.replicatedlog.client.LogEvent.Entry;
@@ -21,10 +22,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FollowingTest {
 
+    private static final long TIMEOUT_MS = 120_000;
+
     private final ScriptedNodes nodes = new ScriptedNodes(3, true);
     private final Reader reader = new Reader();
     private final Following following = new Following(
-            nodes.nodes(), "/api/v1/entries", new DeliveredEntries(5), Level.LOCAL, reader, Runnable::run);
+            nodes.nodes(), "/api/v1/entries", new DeliveredEntries(5), Level.LOCAL, TIMEOUT_MS, reader, Runnable::run);
 
     /** Records the signals to a subscriber, in order. */
     private static final class Reader implements Flow.Subscriber<LogEvent> {
@@ -235,6 +238,7 @@ class FollowingTest {
                         "/api/v1/entries",
                         new DeliveredEntries(new Position(4, 1)),
                         Level.COMMITTED,
+                        TIMEOUT_MS,
                         reader,
                         Runnable::run)
                 .start();
@@ -272,6 +276,31 @@ class FollowingTest {
             }
 
             assertThat(log.all()).singleElement().asString().contains("10 s", "http://n", "status 404");
+        }
+    }
+
+    @Test
+    void shouldFailOnlyAfterAWholeTimeoutWithoutAToken() {
+        start();
+        reader.subscription.request(Long.MAX_VALUE);
+        supplyNoToken(TIMEOUT_MS - 10_000);
+        new Stream(nodes.awaitNext()).entry(5, 1).sent.events().onComplete();
+        supplyNoToken(TIMEOUT_MS - 10_000);
+        assertThat(reader.signals).containsExactly(entry(5, 1));
+
+        supplyNoToken(20_000);
+
+        assertThat(reader.signals).hasSize(3).last().isEqualTo("ended");
+        assertThat(reader.signals.get(1)).isInstanceOf(UnavailableException.class);
+    }
+
+    private void supplyNoToken(long durationMs) {
+        Exception unusable = catchException(() -> BearerToken.from(() -> "in valid"));
+        for (int ms = 0; ms < durationMs; ms += 100) {
+            nodes.advance(100);
+            while (!nodes.isQuiet()) {
+                nodes.next().fail(unusable);
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings and the end of a client. */
@@ -34,13 +35,33 @@ class LogClientTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"localhost:8080", "ftp://localhost", "http:///path", "http://a b"})
+    @ValueSource(
+            strings = {
+                "localhost:8080",
+                "ftp://localhost",
+                "http:///path",
+                "http://a b",
+                "//localhost",
+                "http://localhost?a"
+            })
     void shouldRejectInvalidUrls(String url) {
         assertThatThrownBy(() -> LogClient.of(url)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    @Test
-    void shouldSendTheTokenWithEachRequest() {
+    @ParameterizedTest
+    @ValueSource(strings = {"abc", "abc\n", " abc\t\r\n", "\uFEFFabc"})
+    void shouldSendTheTokenWithEachRequest(String token) {
+        assertThat(authorization(token)).isEqualTo("Bearer abc");
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"", "\n"})
+    void shouldSendNoHeaderWithoutAToken(String token) {
+        assertThat(authorization(token)).isNull();
+    }
+
+    private String authorization(String token) {
         CompletableFuture<String> sent = new CompletableFuture<>();
         node.answer("/api/v1/cluster", exchange -> {
             sent.complete(exchange.getRequestHeaders().getFirst("Authorization"));
@@ -48,12 +69,12 @@ class LogClientTest {
         });
 
         try (LogClient client =
-                LogClient.builder(node.url() + "/").token(() -> "abc").build()) {
+                LogClient.builder(node.url() + "/").token(() -> token).build()) {
             assertThat(client.cluster().toCompletableFuture().join().getString("role"))
                     .isEqualTo("PRIMARY");
         }
 
-        assertThat(sent).isCompletedWithValue("Bearer abc");
+        return sent.join();
     }
 
     /** Proxies of CDI override the methods in the same way. */

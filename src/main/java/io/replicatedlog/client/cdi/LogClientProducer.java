@@ -8,6 +8,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import java.time.Duration;
+import java.util.NoSuchElementException;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.Config;
 
@@ -55,15 +56,29 @@ public class LogClientProducer {
 
     @PostConstruct
     void open() {
-        LogClientBuilder builder = LogClient.builder(config.getValue(PREFIX + "nodes", String[].class))
+        LogClientBuilder builder = LogClient.builder(readSecret("nodes", name -> config.getValue(name, String[].class)))
                 .executor(executor);
-        if (config.getOptionalValue(PREFIX + "token", String.class).isPresent()) {
+        if (readSecret("token", name -> config.getOptionalValue(name, String.class))
+                .isPresent()) {
             // Read for each request: the application may renew the token.
             builder.token(() -> config.getValue(PREFIX + "token", String.class));
         }
         setDuration("timeout-ms", builder::timeout);
         setDuration("answer-timeout-ms", builder::answerTimeout);
         client = builder.build();
+    }
+
+    /** Reads a property that may contain a secret. Drops the exceptions of the configuration, which quote parts of the value. */
+    private static <T> T readSecret(String property, Function<String, T> reader) {
+        String name = PREFIX + property;
+        try {
+            return reader.apply(name);
+        } catch (NoSuchElementException e) {
+            throw new NoSuchElementException(name + " is not set, or has an expression ${...} without a value");
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "Cannot read " + name + ": " + e.getClass().getName());
+        }
     }
 
     private void setDuration(String property, Function<Duration, LogClientBuilder> setting) {

@@ -1,0 +1,66 @@
+package io.replicatedlog.client;
+
+import java.net.ConnectException;
+import java.net.http.HttpRequest;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** The token of one request. No message of this class, and no cause, contains any text of the token's supplier. Immutable. */
+final class BearerToken {
+
+    /** White space and byte-order marks at either end, as in a token that was read from a file. */
+    private static final Pattern PADDING = Pattern.compile("\\A[\\s\\uFEFF]+|[\\s\\uFEFF]+\\z");
+
+    /** A shorter token may occur in an answer by chance, and hiding it would change the answer's meaning. */
+    private static final int MIN_HIDDEN_CHARACTERS = 16;
+
+    /** Empty for no token. */
+    private final String value;
+
+    /** The supplier has given no usable token, so the request was not sent. */
+    static final class UnusableException extends ConnectException {
+        private static final long serialVersionUID = 1L;
+
+        private UnusableException(String message) {
+            super(message);
+        }
+
+        @Override
+        public String toString() {
+            return getMessage();
+        }
+    }
+
+    private BearerToken(String value) {
+        this.value = value;
+    }
+
+    /** @param supplier {@code null} for no token; may also return {@code null} or an empty text for none */
+    static BearerToken from(Supplier<String> supplier) throws UnusableException {
+        String supplied;
+        try {
+            supplied = supplier == null ? null : supplier.get();
+        } catch (Throwable e) { // its message may quote the token
+            StackTraceElement[] stack = e.getStackTrace();
+            throw new UnusableException("The supplier of the token threw "
+                    + e.getClass().getName() + (stack.length == 0 ? "" : " at " + stack[0]));
+        }
+        String value = supplied == null ? "" : PADDING.matcher(supplied).replaceAll("");
+        if (!value.chars().allMatch(character -> character > ' ' && character <= '~')) {
+            throw new UnusableException(
+                    "The token contains a space, a line break or a character that is not printable ASCII");
+        }
+        return new BearerToken(value);
+    }
+
+    void addTo(HttpRequest.Builder request) {
+        if (!value.isEmpty()) {
+            request.header("Authorization", "Bearer " + value);
+        }
+    }
+
+    /** Removes the token from an error answer, in which a proxy may quote it. */
+    String hideIn(String answer) {
+        return value.length() < MIN_HIDDEN_CHARACTERS ? answer : answer.replace(value, "***");
+    }
+}
