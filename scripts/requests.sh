@@ -49,6 +49,9 @@ is_ready() { get "$1" /health/ready | head -n 1 | grep -q ' 200 '; }
 # field NAME: the value of the first member of this name in the JSON on standard input; enough for numbers and plain text
 field() { grep -o "\"$1\":\(\"[^\"]*\"\|[^\",}]*\)" | head -n 1 | sed 's/^[^:]*://; s/"//g'; }
 
+# acknowledged NODE: the offset up to which the node matches the primary, from the primary's state on standard input
+acknowledged() { sed 's/.*"secondaries"://' | tr '{' '\n' | grep -F "\"url\":\"$(urls_of "$1")\"" | field acknowledged; }
+
 # changes: the changes of the primary, from the state of a node on standard input: "TIME EPOCH URL", the newest first. Without a
 # primary there is no URL.
 changes() {

@@ -311,6 +311,26 @@ class ClusterScriptTest {
     }
 
     @Test
+    void shouldWaitUntilAStartedNodeMatchesThePrimary() throws Exception {
+        environment.put(FakeNode.STATES, directory.toString());
+        assertThat(run("up", "1").status()).isZero();
+        assertThat(run("kill", "node2").status()).isZero();
+        int port = Integer.parseInt(environment.get("BASE_PORT"));
+        String state = """
+                {"role":"%2$s","epoch":2,"primary":"http://127.0.0.1:%1$d",\
+                "leadership":[{"at":"2026-01-01T00:00:00Z","epoch":2,"primary":"http://127.0.0.1:%1$d"}],"end":11,\
+                "secondaries":[{"url":"http://127.0.0.1:%3$d","acknowledged":%4$d}]}""";
+        Files.writeString(directory.resolve("" + (port + 1)), state.formatted(port, "SECONDARY", 0, 0));
+
+        Files.writeString(directory.resolve("" + port), state.formatted(port, "PRIMARY", port + 1, 10));
+        assertThat(run("start", "node2").output()).contains("node2 holds 10 of 11 entries, and is still catching up");
+
+        run("kill", "node2");
+        Files.writeString(directory.resolve("" + port), state.formatted(port, "PRIMARY", port + 1, 11));
+        assertThat(run("start", "node2").output()).contains("node2 holds all 11 entries");
+    }
+
+    @Test
     void shouldShowWhyABuildFailed() throws Exception {
         Path maven = write("bin/mvn", """
                 #!/bin/bash

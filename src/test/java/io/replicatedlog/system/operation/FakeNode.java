@@ -6,6 +6,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -23,6 +25,9 @@ final class FakeNode {
             {"role":"PRIMARY","mode":"READ_WRITE","leadership":[{"at":"2026-01-01T00:00:00Z","epoch":1,"primary":"%s"}],\
             "end":0,"state":"member"}""";
 
+    /** A directory; the file with the number of a node's port replaces that node's state. */
+    static final String STATES = "FAKE_STATES";
+
     private final Queue<String> refusals =
             new ArrayDeque<>(List.of(System.getenv(REFUSALS).split(" ")));
 
@@ -35,7 +40,10 @@ final class FakeNode {
         FakeNode node = new FakeNode();
         HttpServer server = HttpServer.create(new InetSocketAddress(host, port), 0);
         server.createContext("/health/ready", exchange -> answer(exchange, 200, "{}"));
-        server.createContext("/api/v1/cluster", exchange -> answer(exchange, 200, state));
+        server.createContext("/api/v1/cluster", exchange -> {
+            Path other = Path.of(System.getenv().getOrDefault(STATES, "none"), String.valueOf(port));
+            answer(exchange, 200, Files.exists(other) ? Files.readString(other) : state);
+        });
         server.createContext("/api/v1/cluster/nodes", node::change);
         server.start();
     }
