@@ -3,6 +3,7 @@ package io.replicatedlog.storage;
 import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.log.Disk;
+import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
@@ -33,6 +34,8 @@ public final class IdentityFile implements IdentityStore {
 
     /** True if the last write failed; then the file has either the old or the new identity. */
     private boolean inDoubt;
+
+    private volatile Optional<StorageException> failure = Optional.empty();
 
     private IdentityFile(Disk disk, Identity identity) {
         this.disk = disk;
@@ -85,10 +88,24 @@ public final class IdentityFile implements IdentityStore {
             disk.replace(NAME, encode(next));
             inDoubt = false;
             identity = next;
+            failure = Optional.empty();
             return next;
         } catch (IOException e) {
-            throw StorageException.failed("Cannot write " + disk.locate(NAME), e);
+            StorageException failed = StorageException.failed("Cannot write " + disk.locate(NAME), e);
+            boolean isOnlyCommitted = next.equals(identity.committed(next.committed()));
+            if (!(e instanceof NoSpaceException && isOnlyCommitted)) {
+                failure = Optional.of(failed);
+            }
+            throw failed;
         }
+    }
+
+    /**
+     * The failure of a write, until a later one succeeds. A full disk that only lacks the space for a higher committed
+     * offset is no failure: the node works without that offset.
+     */
+    Optional<StorageException> failure() {
+        return failure;
     }
 
     private static byte[] encode(Identity identity) {

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 
 /**
@@ -59,7 +60,13 @@ public final class Storage implements AutoCloseable {
     private final AtomicLong repaired = new AtomicLong();
     private final AtomicLong scrubbed = new AtomicLong();
 
-    private record Files(WatchedDisk disk, SegmentedLog log, long timeoutMs, PeerCopies copies, Clock clock) {}
+    private record Files(
+            WatchedDisk disk, SegmentedLog log, IdentityFile identity, long timeoutMs, PeerCopies copies, Clock clock) {
+
+        Optional<StorageException> failure() {
+            return log.failure().or(identity::failure);
+        }
+    }
 
     /**
      * The parts of the node that react to a failure of the storage.
@@ -112,7 +119,10 @@ public final class Storage implements AutoCloseable {
         SegmentedLog log = new SegmentedLog(watched, bounds.log(), opening);
         IdentityFile identity = openIdentity(watched, log, fresh);
         Storage storage = new Storage(
-                log, identity, Optional.of(new Files(watched, log, bounds.diskTimeoutMs(), copies, clock)), signals);
+                log,
+                identity,
+                Optional.of(new Files(watched, log, identity, bounds.diskTimeoutMs(), copies, clock)),
+                signals);
         if (log.failure().isEmpty()) { // after a failure the loss is not known yet
             storage.acceptLoss(log);
         }
@@ -156,17 +166,21 @@ public final class Storage implements AutoCloseable {
 
     /** The failure of the storage, with the remedy; empty while the storage works. */
     public Optional<String> failure() {
-        return files.flatMap(opened -> opened.log().failure()).map(Throwable::getMessage);
+        return files.flatMap(Files::failure).map(Throwable::getMessage);
     }
 
     /**
      * Fails fast while the disk hangs, so that no more threads wait for it. Call it before each access to the disk.
      *
-     * @throws StorageException if the disk has not answered for too long; nothing was stored
+     * @throws StorageException if the disk has not answered for too long, or refuses to write the identity; nothing
+     *     was stored
      */
     public void requireResponsive() {
         signals.liveness().failure(Liveness.Cause.DISK).ifPresent(why -> {
             throw StorageException.failed("Nothing was stored", new IOException(why));
+        });
+        files.flatMap(opened -> opened.identity().failure()).ifPresent(failed -> {
+            throw StorageException.failed("Nothing was stored", failed);
         });
     }
 
@@ -197,7 +211,7 @@ public final class Storage implements AutoCloseable {
     public void check() {
         files.filter(opened -> mending.tryLock()).ifPresent(opened -> {
             try {
-                opened.log().failure().ifPresent(this::report);
+                opened.failure().ifPresent(this::report);
                 if (signals.liveness().failure(Liveness.Cause.STORAGE).isPresent()) {
                     mend(opened);
                 }
@@ -210,7 +224,7 @@ public final class Storage implements AutoCloseable {
 
     /** Reports a failure of the storage, if there is one. */
     public void report() {
-        files.flatMap(opened -> opened.log().failure()).ifPresent(this::report);
+        files.flatMap(Files::failure).ifPresent(this::report);
     }
 
     /**
@@ -301,10 +315,11 @@ public final class Storage implements AutoCloseable {
             } else if (!repair(opened)) {
                 return;
             }
+            identity.update(UnaryOperator.identity()); // writes only after a failed write
             acceptLoss(failed);
         } catch (StorageException e) {
             LOG.log(FINE, "The storage still fails", e);
-            failed.failure().ifPresent(this::report);
+            opened.failure().ifPresent(this::report);
             return;
         }
         committed.raise(log.start()); // only committed entries are trimmed

@@ -20,6 +20,7 @@ import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;
@@ -101,6 +102,45 @@ class StorageTest {
         assertThat(readOnlyMode.reason()).isEmpty();
         storage.requireResponsive();
         assertThat(lines.at(INFO)).contains("The disk answers again");
+    }
+
+    @Test
+    void shouldReportAnIdentityThatCannotBeWrittenUntilItCan() {
+        acceptAppends();
+        Storage storage = start();
+        disk.failAfter(0);
+        assertThatThrownBy(() -> storage.identity().update(known -> known.committed(1)))
+                .isInstanceOf(StorageException.class);
+
+        storage.check();
+        storage.check();
+
+        assertThat(liveness.failure(Liveness.Cause.STORAGE)).isEqualTo(storage.failure());
+        assertThat(storage.failure().orElseThrow()).startsWith("Cannot write disk/identity");
+        assertThat(lines.at(SEVERE)).singleElement().asString().contains("Cannot write disk/identity");
+        assertThatThrownBy(storage::requireResponsive).hasMessageContaining("disk/identity");
+        disk.heal();
+        storage.check();
+
+        assertThat(liveness.failure()).isEmpty();
+        assertThat(readOnlyMode.reason()).isEmpty();
+        assertThat(changes).containsExactly(new StorageChange(true), new StorageChange(false));
+        storage.requireResponsive();
+    }
+
+    @Test
+    void shouldFailOnAFullDiskOnlyIfMoreThanTheCommittedOffsetIsNotStored() {
+        Storage storage = start();
+        disk.needRoomToReplace();
+        disk.reserve(Long.MAX_VALUE / 4);
+
+        assertThatThrownBy(() -> storage.identity().update(known -> known.committed(1)))
+                .isInstanceOf(StorageException.class);
+        assertThat(storage.failure()).isEmpty();
+
+        assertThatThrownBy(() -> storage.identity().update(known -> known.voted(new Vote(2, ANOTHER))))
+                .isInstanceOf(StorageException.class);
+        assertThat(storage.failure()).isPresent();
     }
 
     @Test
