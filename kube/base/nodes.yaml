@@ -8,7 +8,7 @@ spec:
   serviceName: replicated-log-nodes
   # After an outage any majority goes on; in order, all would wait for the first. Updates are one by one nevertheless.
   podManagementPolicy: Parallel
-  minReadySeconds: 40 # until the primary reaches the new pod: cluster DNS caches the old address for up to 30 s
+  minReadySeconds: 30 # until every node reaches the new pod: cluster DNS caches the old address for up to 30 s
   selector:
     matchLabels:
       app.kubernetes.io/name: replicated-log
@@ -76,9 +76,10 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 6
+          # Not /health/ready, which is also up on a node without the log. The disruption budget counts ready pods.
           readinessProbe:
             httpGet:
-              path: /health/ready
+              path: /api/v1/ready
               port: http
             periodSeconds: 2
             timeoutSeconds: 5

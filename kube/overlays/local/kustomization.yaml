@@ -9,6 +9,8 @@ secretGenerator:
   - name: replicated-log-cluster
     literals:
       - replicatedlog.cluster-secret=only-to-try-this-out
+    options:
+      disableNameSuffixHash: true # the name by which the secret is replaced
 
 patches:
   - target:

@@ -624,6 +624,27 @@ paths:
         "403": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
 
+  /api/v1/ready:
+    get:
+      tags: [Cluster]
+      summary: Ask whether clients may be sent to this node
+      description: >-
+        For load balancers; needs no token. A node is ready once it is a member and has caught up with the primary. A
+        member that finds no primary for 40 s is ready with the entries that it has.
+      responses:
+        "200":
+          description: The node is ready
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [ready]
+                properties:
+                  ready: { type: boolean, description: Always true }
+        "400": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
   /api/v1/cluster/primary:
     post:
       tags: [Cluster]
@@ -1633,6 +1654,9 @@ components:
           type: string
           description: The version of the list of members that this node has stored; absent if the batch carried none
           examples: ["1795816973241.2"]
+        offersToLead:
+          type: boolean
+          description: True while this node cannot call the primary, but can call a majority; absent otherwise
 
     Question:
       type: object
@@ -1843,6 +1867,7 @@ components:
             - urn:replicated-log:problem:storage-failed
             - urn:replicated-log:problem:read-only
             - urn:replicated-log:problem:stopping
+            - urn:replicated-log:problem:not-ready
             - urn:replicated-log:problem:primary-unknown
             - urn:replicated-log:problem:outcome-unknown
             - urn:replicated-log:problem:log-full

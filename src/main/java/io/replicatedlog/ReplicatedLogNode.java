@@ -2,6 +2,7 @@ package io.replicatedlog;
 
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
+import io.replicatedlog.election.MemberReadiness;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
@@ -39,6 +40,7 @@ import io.replicatedlog.runtime.Scheduler;
 import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
+import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.tracing.Tracing;
@@ -83,6 +85,7 @@ public final class ReplicatedLogNode {
     private final GroupCommit groupCommit;
     private final AppendDeadlines deadlines;
     private final Leadership leadership;
+    private final MemberReadiness readiness;
     private final LinearizableReads reads;
     private final Optional<Retention> retention;
     private final Runtime runtime;
@@ -233,7 +236,8 @@ public final class ReplicatedLogNode {
                 },
                 runtime.random(),
                 new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()));
-        receiver = new Receiver(replica, this::moved, runtime.clock());
+        receiver = new Receiver(
+                replica, this::moved, epoch -> leadership().reachability().offersToReplace(epoch), runtime.clock());
 
         pending = new PendingAppends(new Acknowledgements(List.of()), runtime.answers());
         primaryLog = new PrimaryLog(
@@ -277,7 +281,7 @@ public final class ReplicatedLogNode {
                         readOnlyMode,
                         runtime.clock(),
                         this::moved,
-                        currentEpoch -> leadership().onEstablished(currentEpoch),
+                        this::established,
                         (over, by) -> leadership().onFenced(over, by)));
         groupCommit = new GroupCommit(
                 log, primaryLog, runtime.disk(), runtime.clock(), runtime.maxGatherNs(), new GroupCommit.Listener() {
@@ -302,12 +306,12 @@ public final class ReplicatedLogNode {
                         config.createsLog(),
                         config.failover() == Failover.NONE,
                         config.failover() == Failover.AUTOMATIC,
-                        config.recoveryAnswers(),
                         config.electionTimeoutMs(),
                         bounds.maxBatchBytes()),
                 new Leadership.Parts(
                         log,
                         identity,
+                        new RecoveryPermission(config.recoveryAnswers(), storage.disk()),
                         liveness::failure,
                         replica,
                         primaryLog,
@@ -327,6 +331,7 @@ public final class ReplicatedLogNode {
                         }),
                 new Leadership.Environment(
                         runtime.executor(), runtime.scheduler(), runtime.clock(), runtime.random(), runtime.logIds()));
+        readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
         reads = new LinearizableReads(
                 new LinearizableReads.Settings(self, bounds.maxReaders(), config.requestTimeoutMs()),
                 new LinearizableReads.Parts(
@@ -377,6 +382,7 @@ public final class ReplicatedLogNode {
     /** Takes part in the cluster from now on; called once. */
     public void start() {
         leadership.start();
+        leadership.reachability().start();
         runtime.scheduler().every(runtime.keysMs(), () -> runtime.disk().execute(this::followCommitted));
         retention.ifPresent(trim -> runtime.scheduler()
                 .every(runtime.retentionMs(), () -> runtime.disk().execute(trim::run)));
@@ -410,6 +416,11 @@ public final class ReplicatedLogNode {
     private void followCommitted() {
         primaryLog.followKeys();
         streams.follow();
+    }
+
+    private void established(Epoch currentEpoch) {
+        readiness.leads();
+        leadership.onEstablished(currentEpoch);
     }
 
     /** Wakes readers if there may be more to read. */
@@ -473,6 +484,11 @@ public final class ReplicatedLogNode {
     /** The role of this node, and who leads. */
     public Leadership leadership() {
         return leadership;
+    }
+
+    /** Decides whether clients may be sent to this node. */
+    public MemberReadiness readiness() {
+        return readiness;
     }
 
     /** Where readers wait for more entries. */

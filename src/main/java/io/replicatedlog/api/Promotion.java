@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Makes a node the primary on an operator's request. The current primary transfers its leadership; if there is none,
- * the node starts an election at once.
+ * Makes a node the primary on an operator's request. The current primary transfers its leadership; if there is none, or
+ * it cannot be called, the node starts an election at once.
  */
 @ApplicationScoped
 class Promotion {
@@ -49,7 +49,8 @@ class Promotion {
             return answer(
                     Problem.response(ProblemType.NOT_FOUND, named + " is not a member; the members are " + members()));
         }
-        Optional<Member> primary = leadership.primary();
+        boolean isUnreachable = leadership.reachability().isPrimaryUnreachable();
+        Optional<Member> primary = leadership.primary().filter(any -> !isUnreachable);
         Member self = new Member(config.url());
         if (primary.equals(Optional.of(named))) {
             return answer(leads(named));

@@ -143,7 +143,7 @@ final class ElectionLoop {
 
     private void startPreVoteIfDue() {
         Optional<Voters> voters = voters();
-        boolean isChosen = settings.sufficient().isPresent() && !settings.isFixed(); // by an operator
+        boolean isChosen = parts.permission().answers().isPresent() && !settings.isFixed(); // by an operator
         boolean mayStart =
                 !isStopping && voters.isPresent() && (settings.createsLog() || settings.isAutomatic() || isChosen);
         if (!mayStart || !state.isPreVoteDue()) {
@@ -167,11 +167,18 @@ final class ElectionLoop {
         return members.members()
                 .filter(known -> known.contains(settings.self()))
                 .map(known -> new Voters(
-                        settings.self(), known, settings.createsLog(), settings.isFixed(), settings.sufficient()));
+                        settings.self(),
+                        known,
+                        settings.createsLog(),
+                        settings.isFixed(),
+                        parts.permission().answers()));
     }
 
     /** A member refused this node. If it reports a newer list of members, that list is used for the next attempt. */
     private void refused(ReplicationRefusedException refused) {
+        if (refused.reason() == Reason.LED) {
+            state.primaryReported();
+        }
         if (members.learns(refused)) {
             state.giveUp();
             state.restartTimer(0);
@@ -269,6 +276,7 @@ final class ElectionLoop {
 
     private void ended(Election election, Election.Result result) {
         if (result instanceof Election.Won won) {
+            parts.permission().use();
             primaryRole.start(election, won.decision());
             report.reset();
         } else if (result instanceof Election.Lost lost) {

@@ -30,12 +30,16 @@ final class ElectionState {
     /** The highest epoch that this node has heard of, or started. */
     private long highestEpoch;
 
+    /** The last time at which another node answered that it has a primary; before that, the start of the process. */
+    private long reportedMs;
+
     /** The pre-vote and the election at one moment. */
     record Attempt(Optional<PreVote> preVote, Optional<Election> election, long startedMs) {}
 
     ElectionState(long timeoutMs, Clock clock, RandomGenerator random) {
         this.clock = clock;
         this.timer = new ElectionTimer(timeoutMs, clock, random);
+        this.reportedMs = clock.nowMs();
     }
 
     // --- election timer
@@ -110,6 +114,16 @@ final class ElectionState {
     /** As {@link ElectionTimer#withoutPrimaryMs}. */
     synchronized OptionalLong withoutPrimaryMs() {
         return timer.withoutPrimaryMs();
+    }
+
+    /** Another node has answered that it has a primary, or is the primary. */
+    synchronized void primaryReported() {
+        reportedMs = clock.nowMs();
+    }
+
+    /** The time for which neither a heartbeat nor an answer has shown a primary to this process. */
+    synchronized long withoutSignOfPrimaryMs() {
+        return Math.min(clock.nowMs() - reportedMs, timer.withoutPrimaryMs().orElse(Long.MAX_VALUE));
     }
 
     /** This node is no longer the primary. */

@@ -16,9 +16,9 @@ import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.Scheduler;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
+import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.StorageChange;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -50,6 +50,7 @@ public final class Leadership implements Replica.Listener {
     private final PreVoteResponder preVotes;
     private final ElectionLoop elections;
     private final LeadershipTransfer transfer;
+    private final Reachability reachability;
 
     /** The current role of a node. */
     public enum Role {
@@ -67,7 +68,6 @@ public final class Leadership implements Replica.Listener {
      * @param isFixed whether only the node that creates the log can be the primary: nodes that forget their votes must
      *     not vote
      * @param isAutomatic whether every node starts elections by itself; else only the one that may create a log
-     * @param sufficient the number of votes that an operator has declared sufficient
      * @param timeoutMs the election time-out
      * @param maxFetchBytes the largest fetch of a log, in bytes
      */
@@ -77,7 +77,6 @@ public final class Leadership implements Replica.Listener {
             boolean createsLog,
             boolean isFixed,
             boolean isAutomatic,
-            OptionalInt sufficient,
             long timeoutMs,
             int maxFetchBytes) {}
 
@@ -90,6 +89,7 @@ public final class Leadership implements Replica.Listener {
     public record Parts(
             Log log,
             IdentityStore identity,
+            RecoveryPermission permission,
             Supplier<Optional<String>> livenessFailure,
             Replica replica,
             PrimaryLog primaryLog,
@@ -130,16 +130,17 @@ public final class Leadership implements Replica.Listener {
         membership = new Membership(
                 settings.self(),
                 parts,
-                () -> members.preVoteRequest(parts.replica().position()),
+                this::introduction,
                 members::recordChanges,
                 environment,
                 2 * settings.timeoutMs());
         view = new PrimaryView(settings.self(), parts, environment.clock(), state);
-        report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode());
+        report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
         primaryRole = new PrimaryRole(parts, environment.executor(), state, view);
         preVotes = new PreVoteResponder(parts.identity(), parts.replica(), view::hasPrimary, settings.isAutomatic());
         elections = new ElectionLoop(settings, parts, environment, state, members, view, primaryRole, report);
         transfer = new LeadershipTransfer(parts, environment, view, 2 * settings.timeoutMs());
+        reachability = new Reachability(this, settings, parts, environment);
     }
 
     /**
@@ -194,6 +195,28 @@ public final class Leadership implements Replica.Listener {
         return membership;
     }
 
+    /** Detects a primary that cannot be called. The node starts it. */
+    public Reachability reachability() {
+        return reachability;
+    }
+
+    /** A pre-vote request of this node, which changes nothing on the node that receives it. */
+    PreVoteRequest introduction() {
+        return members.preVoteRequest(parts.replica().position());
+    }
+
+    /** Returns whether this node is among the members of an existing log. */
+    boolean isMember() {
+        return members.members()
+                .filter(known -> known.isNewerThan(Members.NONE) && known.contains(settings.self()))
+                .isPresent();
+    }
+
+    /** As {@link ElectionState#withoutSignOfPrimaryMs}. */
+    long withoutSignOfPrimaryMs() {
+        return state.withoutSignOfPrimaryMs();
+    }
+
     // --- events from other nodes
 
     @Override
@@ -222,6 +245,7 @@ public final class Leadership implements Replica.Listener {
             return;
         }
         primaryRole.stepDownBelow(currentEpoch.number(), "Another primary has started " + currentEpoch);
+        parts.permission().use();
         boolean wasCandidate = state.follow(currentEpoch);
         report.reset();
         if (wasCandidate) {

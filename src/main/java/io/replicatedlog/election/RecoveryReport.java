@@ -3,6 +3,7 @@ package io.replicatedlog.election;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.storage.RecoveryPermission;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.logging.Logger;
@@ -22,16 +23,19 @@ final class RecoveryReport {
 
     private final PrimaryLog primaryLog;
     private final ReadOnlyMode readOnlyMode;
+    private final RecoveryPermission permission;
 
     /** The occurrences of each reason since this node last had a primary or was one; the oldest reason first. */
     private final Map<String, Integer> occurrences = new LinkedHashMap<>();
 
-    RecoveryReport(PrimaryLog primaryLog, ReadOnlyMode readOnlyMode) {
+    RecoveryReport(PrimaryLog primaryLog, ReadOnlyMode readOnlyMode, RecoveryPermission permission) {
         this.primaryLog = primaryLog;
         this.readOnlyMode = readOnlyMode;
+        this.permission = permission;
     }
 
-    void waiting(String why) {
+    void waiting(String reason) {
+        String why = permission.isUsed() ? reason + ". " + RecoveryPermission.AGAIN : reason;
         boolean isLogged = count(why) == LOGGED_OCCURRENCE;
         if (primaryLog.currentEpoch().isEmpty()) {
             readOnlyMode.enter(Cause.RECOVERY, "recovering: " + why);

@@ -7,14 +7,9 @@ import jakarta.inject.Inject;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.Readiness;
-import org.eclipse.microprofile.health.Startup;
 
-/**
- * The readiness and startup checks, {@code /health/ready} and {@code /health/started}: up once the node is configured,
- * unless its storage has failed.
- */
+/** The readiness check, {@code /health/ready}: up once the node is configured, unless its storage has failed. */
 @Readiness
-@Startup
 @ApplicationScoped
 public class NodeReadiness implements HealthCheck {
 

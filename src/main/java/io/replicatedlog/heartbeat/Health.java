@@ -7,8 +7,8 @@ public enum Health {
     /** The secondary missed the last heartbeat, or has not answered any yet. The primary still sends it entries. */
     SUSPECTED,
     /**
-     * The secondary missed {@value MemberHealth#MISSES_UNTIL_UNHEALTHY} heartbeats in a row. The primary sends it
-     * nothing until it answers.
+     * The secondary missed {@value MemberHealth#MISSES_UNTIL_UNHEALTHY} heartbeats in a row, or was down at two in a
+     * row. The primary sends it nothing until it answers.
      */
     UNHEALTHY
 }

@@ -2,7 +2,6 @@ package io.replicatedlog.heartbeat;
 
 import static io.replicatedlog.tracing.Tracing.untraced;
 
-import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.runtime.Liveness;
@@ -44,18 +43,21 @@ public final class HeartbeatClients implements AutoCloseable {
         return () -> CompletableFuture.completedFuture(untraced(() -> ask(client)));
     }
 
-    /** The reason of a missed heartbeat; empty if the member is alive. */
-    private static Optional<String> ask(HeartbeatClient client) {
+    /** Empty if the member is alive. A status other than 503 may be that of a proxy whose call timed out. */
+    private static Optional<Miss> ask(HeartbeatClient client) {
         try {
             boolean isNode = client.live().getJsonArray("checks").getValuesAs(JsonObject.class).stream()
                     .anyMatch(check -> Liveness.CHECK_NAME.equals(check.getString("name", "")));
-            return isNode ? Optional.empty() : Optional.of("no node of a replicated log answers at this URL yet");
+            return isNode
+                    ? Optional.empty()
+                    : Optional.of(new Miss("no node of a replicated log answers at this URL yet", true));
         } catch (WebApplicationException e) {
             try (Response answer = e.getResponse()) {
-                return Optional.of("liveness check failed with status " + answer.getStatus());
+                boolean isDown = answer.getStatus() == Response.Status.SERVICE_UNAVAILABLE.getStatusCode();
+                return Optional.of(new Miss("liveness check failed with status " + answer.getStatus(), isDown));
             }
         } catch (RuntimeException e) {
-            return Optional.of(Failure.describe(e));
+            return Optional.of(Miss.of(e));
         }
     }
 }

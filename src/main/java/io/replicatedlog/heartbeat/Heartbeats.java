@@ -4,7 +4,6 @@ import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.SEVERE;
 
-import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.runtime.Scheduler;
 import java.util.LinkedHashMap;
@@ -40,10 +39,9 @@ public final class Heartbeats {
     public interface Probe {
 
         /**
-         * @return empty if the member is alive; else the reason of the missed heartbeat. May be complete already; never
-         *     fails
+         * @return empty if the member is alive; else the missed heartbeat. May be complete already
          */
-        CompletionStage<Optional<String>> ask();
+        CompletionStage<Optional<Miss>> ask();
     }
 
     private record Poll(Probe probe, MemberHealth health) {}
@@ -97,8 +95,10 @@ public final class Heartbeats {
     private void beat(Member member, Poll poll) {
         if (isWatched(member, poll)) {
             ask(poll).whenComplete((miss, failure) -> {
-                handle(member, poll, failure == null ? miss : Optional.of(Failure.describe(failure)));
-                scheduler.after(periodMs, () -> beat(member, poll));
+                handle(member, poll, failure == null ? miss : Optional.of(Miss.of(failure)));
+                // A member that is down is counted out within four thirds of a period.
+                long delayMs = poll.health().awaitsConfirmation() ? periodMs / 3 : periodMs;
+                scheduler.after(delayMs, () -> beat(member, poll));
             });
         }
     }
@@ -107,7 +107,7 @@ public final class Heartbeats {
         return polls.get(member) == poll;
     }
 
-    private static CompletionStage<Optional<String>> ask(Poll poll) {
+    private static CompletionStage<Optional<Miss>> ask(Poll poll) {
         try {
             return poll.probe().ask();
         } catch (RuntimeException | Error e) {
@@ -116,11 +116,14 @@ public final class Heartbeats {
     }
 
     /** Never throws, because the next heartbeat must be scheduled. */
-    private void handle(Member member, Poll poll, Optional<String> miss) {
+    private void handle(Member member, Poll poll, Optional<Miss> miss) {
         try {
             if (isWatched(member, poll)) {
                 MemberHealth health = poll.health();
-                report(member, miss.isEmpty() ? health.answered() : health.missed(), miss.orElse("answered"));
+                report(
+                        member,
+                        miss.map(health::missed).orElseGet(health::answered),
+                        miss.map(Miss::why).orElse("answered"));
             }
         } catch (RuntimeException | Error e) {
             LOG.log(SEVERE, "Handling a heartbeat of " + member + " failed; the next one follows", e);

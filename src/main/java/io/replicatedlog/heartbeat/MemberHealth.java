@@ -2,7 +2,7 @@ package io.replicatedlog.heartbeat;
 
 /**
  * The health of one secondary: SUSPECTED until its first answer, HEALTHY after each answer, SUSPECTED after the first
- * missed heartbeat, and UNHEALTHY after the third in a row.
+ * missed heartbeat, and UNHEALTHY after the third in a row, or after the second {@linkplain Miss definite} one in a row.
  *
  * <p>Thread-safe: guarded by its own monitor.
  */
@@ -12,6 +12,9 @@ public final class MemberHealth {
 
     /** Missed heartbeats in a row, counted up to the limit. */
     private int misses;
+
+    /** Set while the last heartbeat was a definite miss. */
+    private boolean wasDefinite;
 
     private Health health = Health.SUSPECTED;
 
@@ -28,13 +31,22 @@ public final class MemberHealth {
     /** Records an answered heartbeat, or another sign of life. */
     public synchronized Change answered() {
         misses = 0;
+        wasDefinite = false;
         return change(Health.HEALTHY);
     }
 
     /** Records a missed heartbeat: no answer in time, or an answer other than "up". */
-    public synchronized Change missed() {
+    public synchronized Change missed(Miss miss) {
+        boolean isConfirmed = wasDefinite && miss.isDefinite();
+        wasDefinite = miss.isDefinite();
         misses = Math.min(misses + 1, MISSES_UNTIL_UNHEALTHY);
-        return change(misses == MISSES_UNTIL_UNHEALTHY ? Health.UNHEALTHY : Health.SUSPECTED);
+        boolean isOut = health == Health.UNHEALTHY || isConfirmed || misses == MISSES_UNTIL_UNHEALTHY;
+        return change(isOut ? Health.UNHEALTHY : Health.SUSPECTED);
+    }
+
+    /** Returns whether another definite miss would make the secondary unhealthy. */
+    synchronized boolean awaitsConfirmation() {
+        return wasDefinite && health == Health.SUSPECTED;
     }
 
     private Change change(Health next) {

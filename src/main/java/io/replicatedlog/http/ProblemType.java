@@ -41,6 +41,7 @@ public enum ProblemType {
     STORAGE_FAILED(503, "The storage has failed"),
     READ_ONLY(503, "The log is read-only"),
     STOPPING(503, "The node is shutting down"),
+    NOT_READY(503, "The node is not ready for clients"),
     PRIMARY_UNKNOWN(503, "The primary is unknown"),
     OUTCOME_UNKNOWN(503, "The outcome of the append is unknown"),
     LOG_FULL(507, "The log is full"),

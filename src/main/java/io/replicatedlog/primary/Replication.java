@@ -295,8 +295,7 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     /**
-     * The number of secondaries that count for the quorum: they follow this epoch, and have not missed several
-     * heartbeats in a row.
+     * The number of secondaries that count for the quorum: they follow this epoch, and are not unhealthy.
      */
     public int followers() {
         return (int) members().stream()
@@ -307,6 +306,15 @@ public final class Replication implements SecondaryReplicator.Listener {
     /** The healthy follower that holds most of the log; empty if there is none. */
     public Optional<Member> furthestFollower() {
         return members().stream().filter(this::isHealthyFollower).max(Comparator.comparingLong(log::held));
+    }
+
+    /** The healthy followers that cannot call this node, and offer to replace it. */
+    public List<Member> offersToLead() {
+        return replicators.values().stream()
+                .filter(SecondaryReplicator::offersToLead)
+                .map(SecondaryReplicator::member)
+                .filter(member -> members().contains(member) && isHealthyFollower(member))
+                .toList();
     }
 
     /** Returns whether a secondary answers heartbeats, follows the epoch and counts. */

@@ -45,6 +45,9 @@ public final class SecondaryReplicator {
     /** Cancels the next attempt after a failure. Guarded by the monitor. */
     private Runnable retry = () -> {};
 
+    /** True if the last acknowledgement in this epoch offered to replace this primary. */
+    private volatile boolean offersToLead;
+
     /** Metrics of the calls to one secondary. Thread-safe. */
     public interface Meters {
 
@@ -134,7 +137,13 @@ public final class SecondaryReplicator {
 
     /** Starts again after a change of the log or the epoch. */
     public void reset() {
+        offersToLead = false;
         progress.reset();
+    }
+
+    /** As {@link Acknowledgement#offersToLead}, from the last acknowledgement. */
+    boolean offersToLead() {
+        return offersToLead;
     }
 
     /** Updates the health from heartbeats, and aborts a call that exceeds its time limit. */
@@ -241,6 +250,7 @@ public final class SecondaryReplicator {
         int failuresBefore = progress.status(end).failures();
         boolean isPossible = ReplicationProgress.isPossible(answer.end(), end);
         if (isPossible) {
+            offersToLead = answer.offersToLead();
             heldBefore = log.acknowledge(member, batch.currentEpoch(), round, answer);
             services.listener().acknowledged(member);
         }

@@ -11,8 +11,15 @@ import java.util.UUID;
  * @param refill 0 for a complete node. Else, the node may lack entries that it has acknowledged, and this is the number
  *     of its current refill; the answer does not count until a batch confirms that number
  * @param members the version of the stored list of members; empty if the batch carried none
+ * @param offersToLead whether the node cannot call the primary, but can call a majority
  */
-public record Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members) {
+public record Acknowledgement(
+        UUID node, long end, long refill, Optional<Members.Version> members, boolean offersToLead) {
+
+    /** The answer of a node that has no trouble to call the primary. */
+    public Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members) {
+        this(node, end, refill, members, false);
+    }
 
     /** The answer to a batch that carried no members. */
     public Acknowledgement(UUID node, long end, long refill) {
@@ -22,5 +29,10 @@ public record Acknowledgement(UUID node, long end, long refill, Optional<Members
     /** Returns whether the node is sure to hold every entry that it has ever acknowledged. */
     public boolean isComplete() {
         return refill == 0;
+    }
+
+    /** The same answer, with an offer to replace the primary. */
+    public Acknowledgement offeringToLead() {
+        return new Acknowledgement(node, end, refill, members, true);
     }
 }

@@ -37,7 +37,7 @@ public final class WireJson {
                 .map(version -> ",\"members\":\"" + version + "\"")
                 .orElse("");
         return "{\"end\":" + acknowledgement.end() + ",\"node\":\"" + acknowledgement.node() + "\"" + refill + members
-                + "}";
+                + (acknowledgement.offersToLead() ? ",\"offersToLead\":true}" : "}");
     }
 
     public static Acknowledgement acknowledgement(JsonObject json) {
@@ -45,7 +45,8 @@ public final class WireJson {
                 uuid(json, "node"),
                 number(json, "end"),
                 json.containsKey("refill") ? number(json, "refill") : 0,
-                parsed(json, Members.Version::parse));
+                parsed(json, Members.Version::parse),
+                json.getBoolean("offersToLead", false));
     }
 
     public static JsonObject write(LogPosition position) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.logging.Logger;
 
 /** Receives the calls of a primary: passes them to the {@link Replica}, counts them, and wakes readers. Thread-safe. */
@@ -20,14 +21,21 @@ public final class Receiver {
 
     private final Replica replica;
     private final Runnable moved;
+    private final Predicate<Epoch> offersToReplace;
     private final Clock clock;
     private final AtomicLong calls = new AtomicLong();
 
     /** The time of the last call, on the monotonic clock; empty before the first. */
     private volatile OptionalLong calledAtMs = OptionalLong.empty();
 
-    /** @param moved run when readers may see more entries */
-    public Receiver(Replica replica, Runnable moved, Clock clock) {
+    private volatile boolean hasCaughtUp;
+
+    /**
+     * @param moved run when readers may see more entries
+     * @param offersToReplace whether this node offers to replace the primary of an epoch
+     */
+    public Receiver(Replica replica, Runnable moved, Predicate<Epoch> offersToReplace, Clock clock) {
+        this.offersToReplace = offersToReplace;
         this.replica = replica;
         this.moved = moved;
         this.clock = clock;
@@ -39,6 +47,9 @@ public final class Receiver {
         Acknowledgement acknowledgement = replica.receive(batch);
         calledAtMs = OptionalLong.of(clock.nowMs());
         calls.incrementAndGet();
+        if (acknowledgement.isComplete() && acknowledgement.end() >= Math.max(batch.start(), batch.committed())) {
+            hasCaughtUp = true;
+        }
         moved.run();
         LOG.log(
                 FINE,
@@ -48,7 +59,7 @@ public final class Receiver {
             LOG.info("Following primary " + batch.primary() + " in " + batch.currentEpoch() + ", from offset "
                     + before.end() + " on");
         }
-        return acknowledgement;
+        return offersToReplace.test(batch.currentEpoch()) ? acknowledgement.offeringToLead() : acknowledgement;
     }
 
     /** As {@link Replica#receive(Optional, List)}. */
@@ -62,6 +73,11 @@ public final class Receiver {
     public OptionalLong secondsSinceCall() {
         OptionalLong then = calledAtMs;
         return then.isPresent() ? OptionalLong.of((clock.nowMs() - then.getAsLong()) / 1_000) : OptionalLong.empty();
+    }
+
+    /** Returns whether this process has once had everything that its primary had committed. */
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
     }
 
     /** The number of the primary's calls that this process has answered. */

@@ -40,6 +40,7 @@ import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
+import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.tracing.Tracing;
 import java.util.ArrayList;
@@ -163,12 +164,12 @@ final class SampleNode {
                         configured.createsLog(),
                         configured.isFixed(),
                         configured.isAutomatic(),
-                        configured.sufficient(),
                         TIMEOUT_MS,
                         1_000_000),
                 new Leadership.Parts(
                         log,
                         identity,
+                        new RecoveryPermission(configured.sufficient(), Optional.empty()),
                         () -> livenessFailure,
                         replica,
                         primaryLog,
@@ -303,7 +304,11 @@ final class SampleNode {
 
     /** Another member sends a batch as the primary of this epoch, which started at the end of this node's log. */
     void receivesHeartbeat(int primary, long epoch) {
-        replica.receive(new Batch(
+        replica.receive(heartbeat(primary, epoch));
+    }
+
+    Batch heartbeat(int primary, long epoch) {
+        return new Batch(
                 new Epoch(LOG, epoch),
                 log.epochBefore(log.end()),
                 0,
@@ -315,7 +320,7 @@ final class SampleNode {
                 node(primary),
                 member(primary).url(),
                 Optional.empty(),
-                Records.empty(log.end())));
+                Records.empty(log.end()));
     }
 
     /** Another member requests a vote in this epoch. */

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;
+import java.net.ConnectException;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -28,12 +29,13 @@ class HeartbeatsTest {
     private static final Member TWO = new Member(URI.create("http://two:8080"));
     private static final List<Member> BOTH = List.of(ONE, TWO);
     private static final int PERIOD_MS = 1_000;
-    private static final Optional<String> MISS = Optional.of("no answer in time");
+    private static final Optional<Miss> MISS = Optional.of(new Miss("no answer in time", false));
+    private static final Optional<Miss> DOWN = Optional.of(new Miss("status 503", true));
 
     private final ManualTime time = new ManualTime();
     private final LogLines lines = new LogLines(Heartbeats.class);
     private final Map<Member, Integer> asked = new HashMap<>();
-    private final Map<Member, CompletionStage<Optional<String>>> answers = new HashMap<>();
+    private final Map<Member, CompletionStage<Optional<Miss>>> answers = new HashMap<>();
     private final List<Heartbeat> received = new ArrayList<>();
     private final Heartbeats heartbeats = new Heartbeats(member -> () -> ask(member), PERIOD_MS, time, received::add);
 
@@ -42,7 +44,7 @@ class HeartbeatsTest {
         lines.close();
     }
 
-    private CompletionStage<Optional<String>> ask(Member member) {
+    private CompletionStage<Optional<Miss>> ask(Member member) {
         asked.merge(member, 1, Integer::sum);
         return answers.getOrDefault(member, CompletableFuture.completedFuture(Optional.empty()));
     }
@@ -88,10 +90,25 @@ class HeartbeatsTest {
         assertThat(heartbeats.health(ONE)).isEqualTo(HEALTHY);
     }
 
+    @Test
+    void shouldConfirmAfterAThirdOfAPeriodThatAMemberIsDown() {
+        answers.put(ONE, CompletableFuture.completedFuture(DOWN));
+        answers.put(TWO, CompletableFuture.failedFuture(new ConnectException()));
+        heartbeats.watch(BOTH);
+        time.advance(PERIOD_MS / 3 - 1);
+        assertThat(BOTH).extracting(heartbeats::health).containsOnly(SUSPECTED);
+
+        time.advance(1);
+        assertThat(BOTH).extracting(heartbeats::health).containsOnly(UNHEALTHY);
+
+        time.advance(2 * PERIOD_MS);
+        assertThat(asked.values()).as("once per period from then on").containsOnly(4);
+    }
+
     /** At most one heartbeat to a member is under way; the other member is not delayed. */
     @Test
     void shouldNotDelayOtherMembersBehindAnAnswerThatHangs() {
-        CompletableFuture<Optional<String>> hanging = new CompletableFuture<>();
+        CompletableFuture<Optional<Miss>> hanging = new CompletableFuture<>();
         answers.put(ONE, hanging);
         heartbeats.watch(BOTH);
         time.advance(5 * PERIOD_MS);
@@ -110,7 +127,7 @@ class HeartbeatsTest {
 
     @Test
     void shouldCountAProbeThatThrowsOrFailsAsAMiss() {
-        List<CompletionStage<Optional<String>>> failing = new ArrayList<>();
+        List<CompletionStage<Optional<Miss>>> failing = new ArrayList<>();
         failing.add(CompletableFuture.failedFuture(new IllegalStateException("the client broke")));
         Heartbeats fragile = new Heartbeats(
                 member -> () -> {
@@ -214,7 +231,7 @@ class HeartbeatsTest {
     /** The answer of a former member has no effect. */
     @Test
     void shouldIgnoreALateAnswerOfAFormerMember() {
-        CompletableFuture<Optional<String>> hanging = new CompletableFuture<>();
+        CompletableFuture<Optional<Miss>> hanging = new CompletableFuture<>();
         answers.put(ONE, hanging);
         heartbeats.watch(List.of(ONE));
         time.advance(0);

@@ -177,7 +177,7 @@ class KustomizationTest {
             Container node = pod.getContainers().get(0);
             assertProbe(node.getStartupProbe(), "/health/started");
             assertProbe(node.getLivenessProbe(), "/health/started");
-            assertProbe(node.getReadinessProbe(), "/health/ready");
+            assertProbe(node.getReadinessProbe(), "/api/v1/ready");
             assertThat(node.getPorts()).singleElement().satisfies(port -> {
                 assertThat(port.getName()).isEqualTo("http");
                 assertThat(port.getContainerPort()).isEqualTo(PORT);
@@ -196,6 +196,23 @@ class KustomizationTest {
                     .extracting(claim -> claim.getMetadata().getName())
                     .containsExactly("data");
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("overlays")
+    void shouldMountTheSecretThatTheManualReplaces(Path overlay) throws Exception {
+        String manual = Files.readString(Path.of("docs", "deployment.md"));
+        PodSpec pod = named(render(overlay), StatefulSet.class, "replicated-log")
+                .getSpec()
+                .getTemplate()
+                .getSpec();
+
+        assertThat(pod.getVolumes())
+                .filteredOn(volume -> volume.getSecret() != null)
+                .singleElement()
+                .satisfies(volume -> assertThat(manual)
+                        .contains("kubectl create secret generic "
+                                + volume.getSecret().getSecretName() + " --from"));
     }
 
     private static void assertProbe(Probe probe, String path) {

@@ -5,6 +5,7 @@ import static io.replicatedlog.primary.SamplePrimary.FIRST;
 
 import io.replicatedlog.heartbeat.Heartbeat;
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.heartbeat.QuorumWatch;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.protocol.Epoch;
@@ -38,7 +39,7 @@ abstract class SampleReplication {
     final List<String> events = new ArrayList<>();
 
     /** The unanswered heartbeats. */
-    final Map<Member, CompletableFuture<Optional<String>>> asked = new HashMap<>();
+    final Map<Member, CompletableFuture<Optional<Miss>>> asked = new HashMap<>();
 
     final FakePeer one = new FakePeer(new UUID(9, 1));
     final FakePeer two = new FakePeer(new UUID(9, 2));
@@ -64,8 +65,8 @@ abstract class SampleReplication {
                     currentEpoch -> events.add("established " + currentEpoch.number()),
                     this::onFenced));
 
-    private CompletableFuture<Optional<String>> ask(Member member) {
-        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+    private CompletableFuture<Optional<Miss>> ask(Member member) {
+        CompletableFuture<Optional<Miss>> answer = new CompletableFuture<>();
         asked.put(member, answer);
         return answer;
     }
@@ -114,10 +115,10 @@ abstract class SampleReplication {
     }
 
     void missHeartbeat(int number) {
-        endHeartbeat(number, Optional.of("no answer in time"));
+        endHeartbeat(number, Optional.of(new Miss("no answer in time", false)));
     }
 
-    private void endHeartbeat(int number, Optional<String> miss) {
+    private void endHeartbeat(int number, Optional<Miss> miss) {
         node.time.advance(0);
         asked.get(secondary(number)).complete(miss);
         executor.run();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.EndMovedException;
@@ -107,16 +108,16 @@ final class AppendingClient {
         }
         Optional<Epoch> epoch = node.process().primaryLog().currentEpoch();
         try {
-            node.process()
-                    .append(attempt.request(node.log().end()), attempt.timeoutMs)
-                    .outcome()
-                    .whenComplete((outcome, failure) -> {
-                        if (failure != null) {
-                            attempt.unknown();
-                        } else {
-                            answer(node, attempt, epoch, outcome);
-                        }
-                    });
+            AcceptedAppend accepted =
+                    node.process().append(attempt.request(node.log().end()), attempt.timeoutMs);
+            node.heartbeatInvariants.checkQuorum();
+            accepted.outcome().whenComplete((outcome, failure) -> {
+                if (failure != null) {
+                    attempt.unknown();
+                } else {
+                    answer(node, attempt, epoch, outcome);
+                }
+            });
         } catch (AppendRefusedException e) {
             run.invariants.check(() -> assertThat(e.reason())
                     .as("the refusal of an append whose key has only one list of messages")

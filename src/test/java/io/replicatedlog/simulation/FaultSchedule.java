@@ -70,6 +70,10 @@ final class FaultSchedule {
             operator.changeMembers();
             return;
         }
+        if (run.kind == Kind.ONE_WAY && run.random.nextInt(3) > 0) {
+            network.deafenPrimary();
+            return;
+        }
         switch (run.random.nextInt(11)) {
             case 0 -> processes.restartPrimary();
             case 1 -> processes.restartSome(4);

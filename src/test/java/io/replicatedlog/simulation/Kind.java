@@ -21,7 +21,11 @@ enum Kind {
     /** As {@link #FAIL_OVERS}, and nodes are added and removed. Only some of the nodes create the log. */
     CHANGES,
     /** As {@link #FILE}, and bits flip on the disks of a minority at a time. */
-    ROT;
+    ROT,
+    /** As {@link #FILE}, after a recovery from the loss of a majority. The operator has left the permission in place. */
+    RECOVERED,
+    /** As {@link #FAIL_OVERS}, and primaries that cannot be called. */
+    ONE_WAY;
 
     private static final long FAULTS_MS = 3_000;
 
@@ -43,7 +47,7 @@ enum Kind {
 
     /** Returns whether the primary changes all the time. */
     boolean changesPrimary() {
-        return this == FAIL_OVERS || this == STREAMS || this == CHANGES;
+        return this == FAIL_OVERS || this == STREAMS || this == CHANGES || this == ONE_WAY;
     }
 
     /** Returns whether operators or the retention settings trim the log in some runs. */
@@ -68,7 +72,7 @@ enum Kind {
     int nodes(Random random) {
         return switch (this) {
             case CHANGES -> 6;
-            case FAIL_OVERS, STREAMS, ROT -> 3 + random.nextInt(3);
+            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY -> 3 + random.nextInt(3);
             case NETWORK, RESETS -> 2 + random.nextInt(4);
             default -> 1 + random.nextInt(7);
         };

@@ -19,6 +19,9 @@ final class Machine implements Clock, Scheduler, Executor {
     private boolean isUp;
     private boolean isPaused;
 
+    /** The end of the last pause. */
+    private long resumedMs = -1;
+
     /** The number of the present process. Tasks of earlier processes never run. */
     private int incarnation;
 
@@ -51,6 +54,7 @@ final class Machine implements Clock, Scheduler, Executor {
 
     /** Runs the tasks that waited, in their order and before new ones. */
     void resume() {
+        resumedMs = run.time.nowMs();
         isPaused = false;
         List<Runnable> waited = List.copyOf(backlog);
         backlog.clear();
@@ -64,6 +68,10 @@ final class Machine implements Clock, Scheduler, Executor {
 
     boolean isPaused() {
         return isPaused;
+    }
+
+    boolean wasPausedSince(long ms) {
+        return resumedMs >= ms;
     }
 
     int incarnation() {

@@ -38,6 +38,14 @@ final class NetworkFaults {
         });
     }
 
+    /** Loses all requests to the primary, mostly for so long that it transfers its leadership. */
+    void deafenPrimary() {
+        cluster.primary().ifPresent(primary -> {
+            long forMs = run.random.nextLong(8 * Run.MAX_FAULT_MS);
+            cluster.nodes.forEach(other -> cluster.wire(other, primary).cut(forMs, true, false));
+        });
+    }
+
     /** Splits the nodes into two partitions. */
     void partition(long forMs) {
         Map<Boolean, List<Node>> sides =

@@ -27,6 +27,7 @@ final class Node {
     final Machine machine;
     final NodeDisk disk;
     final ReplicationInvariants replicationInvariants;
+    final HeartbeatInvariants heartbeatInvariants;
     final LogInvariants logInvariants;
     private final UntrimmedLog untrimmedLog;
     private final NodeFactory factory;
@@ -50,6 +51,7 @@ final class Node {
         this.cluster = cluster;
         this.run = run;
         this.replicationInvariants = new ReplicationInvariants(this, run.invariants);
+        this.heartbeatInvariants = new HeartbeatInvariants(this, run);
         this.logInvariants = new LogInvariants(this, cluster, run);
     }
 
@@ -123,6 +125,12 @@ final class Node {
                 .as("the streams of %s", this)
                 .extracting(StreamSummary::name)
                 .isEqualTo(List.copyOf(new TreeSet<>(expected.keySet())));
+    }
+
+    /** Sets {@code replicatedlog.recovery-answers=0} for all later starts. */
+    void permitRecovery() {
+        factory.permitRecovery();
+        replicationInvariants.recoveryPermitted();
     }
 
     // --- faults

@@ -34,11 +34,16 @@ final class NodeFactory {
     private final Node node;
     private final Cluster cluster;
     private final Run run;
+    private boolean isRecoveryPermitted;
 
     NodeFactory(Node node, Cluster cluster, Run run) {
         this.node = node;
         this.cluster = cluster;
         this.run = run;
+    }
+
+    void permitRecovery() {
+        isRecoveryPermitted = true;
     }
 
     /** @throws ProcessEndedError if the disk fails */
@@ -81,7 +86,7 @@ final class NodeFactory {
         settings.put("replicatedlog.storage", run.kind.isInMemory() ? "memory" : "file");
         settings.put("replicatedlog.election-timeout-ms", run.kind.electionTimeoutMs());
         settings.put("REQUEST_TIMEOUT_MILLISECONDS", Wire.CALL_TIMEOUT_MS);
-        settings.put("HEALTHCHECK_PERIOD_MILLISECOND", 50);
+        settings.put("HEALTHCHECK_PERIOD_MILLISECOND", HeartbeatInvariants.PERIOD_MS);
         settings.put("replicatedlog.max-batch-entries", 8);
         settings.put("replicatedlog.max-batch-bytes", 300 + run.random.nextInt(700));
         settings.put("replicatedlog.max-held-back-entries", run.random.nextInt(20));
@@ -89,6 +94,9 @@ final class NodeFactory {
         settings.put("replicatedlog.backoff-cap-ms", 200);
         settings.put("replicatedlog.idempotency-entries", 20); // so low that clients often repeat a forgotten key
         settings.put("replicatedlog.idempotency-ms", Integer.MAX_VALUE);
+        if (isRecoveryPermitted) {
+            settings.put("replicatedlog.recovery-answers", 0);
+        }
         cluster.retention.bytes().ifPresent(bytes -> settings.put("replicatedlog.retention-bytes", bytes));
         cluster.retention.ms().ifPresent(ms -> settings.put("replicatedlog.retention-ms", ms));
         return new NodeConfigReader(
@@ -120,7 +128,9 @@ final class NodeFactory {
                     @Override
                     public Identity update(UnaryOperator<Identity> change) {
                         suspendUnlessLocked();
+                        Identity before = identity.load();
                         Identity changed = identity.update(change);
+                        node.replicationInvariants.checkStoredVote(before, changed);
                         suspendUnlessLocked();
                         return changed;
                     }
@@ -145,7 +155,7 @@ final class NodeFactory {
 
             @Override
             public Heartbeats.Probe heartbeat(Member to) {
-                return remote(to);
+                return remote(to).heartbeats();
             }
         };
     }

@@ -34,6 +34,9 @@ final class Recovery {
         });
         run.time.runFor(phaseMs);
         checkNodes();
+        if (run.kind == Kind.ONE_WAY) {
+            new OneWayPartitions(cluster, run).check();
+        }
         List<Node> members = requirePrimary().members();
         new AppendingClient(0, cluster, run).append(new WriteQuorum(members.size()), OptionalInt.empty());
         ReadingClient reader = new ReadingClient(cluster, run);

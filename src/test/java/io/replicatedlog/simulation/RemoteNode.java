@@ -1,11 +1,13 @@
 package io.replicatedlog.simulation;
 
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.Miss;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.Peer;
@@ -19,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /** The calls of one node to another. Checks the invariants of replication and votes in each call. */
-class RemoteNode implements Peer, Heartbeats.Probe {
+class RemoteNode implements Peer {
 
     private final Node caller;
     private final Node called;
@@ -31,10 +33,15 @@ class RemoteNode implements Peer, Heartbeats.Probe {
         this.wire = wire;
     }
 
-    /** Asks whether the other node is alive. */
-    @Override
-    public CompletionStage<Optional<String>> ask() {
-        return call(() -> called.disk.liveness().failure(), false);
+    /** Creates the probe that asks whether the other node is alive. */
+    Heartbeats.Probe heartbeats() {
+        HeartbeatInvariants.Series series = caller.heartbeatInvariants.watch(called);
+        return () -> {
+            series.sent();
+            return call(() -> called.disk.liveness().failure().map(why -> new Miss(why, true)), false)
+                    .whenComplete((miss, failure) ->
+                            series.ended(miss, failure != null && Failure.isRefusedConnection(failure)));
+        };
     }
 
     @Override
@@ -43,12 +50,16 @@ class RemoteNode implements Peer, Heartbeats.Probe {
         caller.logInvariants.checkStartOfEpoch(batch);
         byte[] bytes = batch.encode();
         return call(
-                () -> {
-                    Acknowledgement acknowledgement = receive(decode(bytes));
-                    caller.replicationInvariants.checkSameEntries(called, batch, acknowledgement.end());
+                        () -> {
+                            Acknowledgement acknowledgement = receive(decode(bytes));
+                            caller.replicationInvariants.checkSameEntries(called, batch, acknowledgement.end());
+                            return acknowledgement;
+                        },
+                        true)
+                .thenApply(acknowledgement -> {
+                    caller.heartbeatInvariants.acknowledged(called);
                     return acknowledgement;
-                },
-                true);
+                });
     }
 
     private static Batch decode(byte[] bytes) {
@@ -74,12 +85,16 @@ class RemoteNode implements Peer, Heartbeats.Probe {
     @Override
     public CompletionStage<LogPosition> requestVote(VoteRequest request) {
         return call(
-                () -> {
-                    LogPosition position = called.process().replica().vote(request);
-                    called.replicationInvariants.voted(request.vote(), position);
+                        () -> {
+                            LogPosition position = called.process().replica().vote(request);
+                            called.replicationInvariants.voted(request.vote(), position);
+                            return position;
+                        },
+                        true)
+                .thenApply(position -> {
+                    caller.replicationInvariants.granted(request.vote(), called, position);
                     return position;
-                },
-                true);
+                });
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.protocol.Acknowledgement;
@@ -9,7 +10,10 @@ import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.Vote;
+import io.replicatedlog.storage.Identity;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -29,6 +33,14 @@ final class ReplicationInvariants {
     /** The candidate that has received the vote of this node in each epoch. */
     private final Map<Long, UUID> votes = new HashMap<>();
 
+    /** The last election of this node, and the positions of its voters until the epoch starts. */
+    private long electionEpoch;
+
+    private final Map<Node, LogPosition> voters = new LinkedHashMap<>();
+
+    /** The first epoch that this node has led or followed since an operator permitted a recovery; {@code null} before. */
+    private Epoch recovery;
+
     ReplicationInvariants(Node node, Invariants invariants) {
         this.node = node;
         this.invariants = invariants;
@@ -38,6 +50,10 @@ final class ReplicationInvariants {
     void storageLost() {
         epochs.clear();
         votes.clear();
+    }
+
+    void recoveryPermitted() {
+        recovery = null;
     }
 
     void startNewLog() {
@@ -61,6 +77,49 @@ final class ReplicationInvariants {
         }
     }
 
+    /** Checks that a new vote is never for an epoch that this node has left behind. */
+    void checkStoredVote(Identity before, Identity after) {
+        if (!after.vote().equals(before.vote())) {
+            invariants.check(() -> assertThat(after.vote().orElseThrow().epoch())
+                    .as("the epoch of the vote that %s stores", node)
+                    .isGreaterThanOrEqualTo(before.epoch()));
+        }
+    }
+
+    // --- as a candidate
+
+    /** A vote for this node has arrived. */
+    void granted(Vote vote, Node voter, LogPosition position) {
+        if (vote.epoch() > electionEpoch) {
+            electionEpoch = vote.epoch();
+            voters.clear();
+            voters.put(node, node.process().replica().position());
+        }
+        if (vote.epoch() == electionEpoch && !voters.isEmpty()) {
+            voters.put(voter, position);
+        }
+    }
+
+    /** Checks that a majority has voted, not counting a node of which another voter knows that its disk is an old copy. */
+    private void checkVoters(Epoch epoch) {
+        if (epoch.number() == electionEpoch && voters.keySet().stream().anyMatch(voter -> voter.disk.isRolledBack())) {
+            List<Node> counted = voters.keySet().stream()
+                    .filter(voter -> !voter.disk.isRolledBack() || !isKnownAsOldCopy(voter))
+                    .toList();
+            invariants.check(() -> assertThat(counted)
+                    .as("the voters of %s in %s that are not known to have an old copy of their disk", node, epoch)
+                    .hasSizeGreaterThanOrEqualTo(Quorum.majority(node.members().size())));
+        }
+        voters.clear();
+    }
+
+    private boolean isKnownAsOldCopy(Node voter) {
+        return voters.entrySet().stream()
+                .filter(other -> other.getKey() != voter)
+                .flatMap(other -> other.getValue().known().stream())
+                .anyMatch(known -> known.areMissingAt(voters.get(voter)));
+    }
+
     // --- as a secondary
 
     void voted(Vote vote, LogPosition position) {
@@ -74,6 +133,7 @@ final class ReplicationInvariants {
     }
 
     void acknowledged(Batch batch, Acknowledgement acknowledgement) {
+        recovery = recovery == null ? batch.currentEpoch() : recovery;
         if (!node.disk.isDamaged()) { // a repair may have shortened the log since
             invariants.check(() -> assertThat(acknowledgement.end())
                     .as("%s acknowledges only durable entries", node)
@@ -107,6 +167,17 @@ final class ReplicationInvariants {
 
     void checkPrimary(Epoch epoch) {
         invariants.checkPrimary(epoch, node.machine);
+        checkVoters(epoch);
+        recovery = recovery == null ? epoch : recovery;
+        if (node.process()
+                .leadership()
+                .risk()
+                .filter(why -> why.contains("recovery-answers"))
+                .isPresent()) {
+            invariants.check(() -> assertThat(epoch)
+                    .as("the epoch that %s has started without a majority", node)
+                    .isEqualTo(recovery));
+        }
     }
 
     /** Checks that a secondary holds the entries of this node up to the offset that it has acknowledged. */

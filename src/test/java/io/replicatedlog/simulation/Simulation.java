@@ -24,6 +24,9 @@ final class Simulation {
         Cluster cluster = new Cluster(run);
         cluster.nodes.forEach(Node::startIfDown);
         run.time.afterEachStep(() -> cluster.nodes.forEach(Node::afterStep));
+        if (run.kind == Kind.RECOVERED) {
+            new LostMajority(cluster, run).recover();
+        }
         for (int client = 1 + run.random.nextInt(8); client > 0; client--) {
             run.time.after(run.random.nextInt(100), new AppendingClient(client, cluster, run)::appendUntilHealed);
         }

@@ -23,6 +23,8 @@ final class Wire {
     /** The end of the time in which all answers are lost. */
     private long answersLostUntilMs;
 
+    private boolean isBlocked;
+
     Wire(Run run, Machine caller, Machine called) {
         this.run = run;
         this.caller = caller;
@@ -38,6 +40,11 @@ final class Wire {
         requestsLostUntilMs = requests ? Math.max(requestsLostUntilMs, untilMs) : requestsLostUntilMs;
         answersLostUntilMs = answers ? Math.max(answersLostUntilMs, untilMs) : answersLostUntilMs;
         run.count(Fault.CUT);
+    }
+
+    /** Loses all requests until further notice, also after the last fault of the run. */
+    void block(boolean isOn) {
+        isBlocked = isOn;
     }
 
     /**
@@ -103,6 +110,9 @@ final class Wire {
 
     /** Draws how often a request arrives: once, never if the network loses the request, or twice. */
     private int requests() {
+        if (isBlocked) {
+            return 0;
+        }
         if (run.isHealed()) {
             return 1;
         }

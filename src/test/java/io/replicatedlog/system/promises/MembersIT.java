@@ -7,6 +7,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.Probes;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -71,6 +72,11 @@ class MembersIT {
                 .as("the log has three members")
                 .isEqualTo(400);
 
+        assertThat(fourth.client().isReady())
+                .as("scripts wait for this before they add a node")
+                .isTrue();
+        assertThat(Probes.getsClients(fourth)).isFalse();
+
         assertThat(state(add(any, fourth.url()))).isIn("learner", "member");
         awaitMember(fourth);
 
@@ -98,6 +104,7 @@ class MembersIT {
         await("the node learns that it was removed")
                 .atMost(SOON)
                 .until(() -> dead.log().contains("is not among the members of the log"));
+        assertThat(Probes.getsClients(dead)).isFalse();
         assertThat(dead.client().append("not here", 1).status()).isEqualTo(503);
         assertThat(state(add(any, dead.url()))).isIn("learner", "member");
         awaitMember(dead);
@@ -121,12 +128,14 @@ class MembersIT {
         assertThat(leader.client().messages())
                 .as("a removed node still serves its entries")
                 .contains("by four again");
+        assertThat(Probes.getsClients(leader)).isFalse();
     }
 
     private static void awaitMember(LibertyNode node) {
         await("the node is a member")
                 .atMost(SOON)
                 .until(() -> node.client().cluster().getString("state", "").equals("member"));
+        await("the member gets clients").atMost(SOON).until(() -> Probes.getsClients(node));
     }
 
     private static Answer add(LogClient node, String url) {

@@ -8,9 +8,11 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.Probes;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -60,6 +62,8 @@ class StorageFailureIT extends SharedCluster.HealedBeforeEach {
         assertThat(damaged.client().get("/health/live").body())
                 .contains(damaged.lastSegment().toString(), "is damaged at offset ", "Move ");
         assertThat(damaged.client().get("/health/ready").status()).isEqualTo(503);
+        assertThat(Probes.getsClients(damaged)).isFalse();
+        assertThat(Probes.isLeftRunning(damaged)).isTrue();
         assertThat(damaged.client().cluster().getJsonObject("storage").getString("failure"))
                 .contains("is damaged at offset ");
         assertProblem(damaged.client().get("/api/v1/messages"));
@@ -68,6 +72,32 @@ class StorageFailureIT extends SharedCluster.HealedBeforeEach {
         cluster.heal();
         assertThat(damaged.logSinceStart()).contains("is whole again");
         assertThat(damaged.client().messages()).isEqualTo(primary.messages());
+    }
+
+    @Test
+    void shouldReportASecondaryThatCannotWriteItsIdentity() throws IOException {
+        LibertyNode node = cluster.secondary(1);
+        Path obstacle = node.data().resolve("identity.new"); // permissions do not stop root
+        await().ignoreException(FileAlreadyExistsException.class).until(() -> Files.createDirectory(obstacle) != null);
+        Path content = Files.createFile(obstacle.resolve("content"));
+        try {
+            primary.append("raises the committed offset", 2);
+
+            await().atMost(Duration.ofSeconds(20)).until(() -> isDown(node.client()));
+            assertThat(node.client().get("/health/ready").status()).isEqualTo(503);
+            assertThat(Probes.getsClients(node)).isFalse();
+            assertThat(Probes.isLeftRunning(node)).isTrue();
+            String cause = "Cannot write " + node.data().resolve("identity");
+            assertThat(node.client().cluster().getJsonObject("storage").getString("failure"))
+                    .startsWith(cause);
+            await().until(() -> node.logSinceStart().contains("Storage has failed, nothing more is stored: " + cause));
+        } finally {
+            Files.delete(content);
+            Files.deleteIfExists(obstacle);
+        }
+
+        assertThat(primary.append("on all nodes again", 3).status()).isEqualTo(200);
+        await().until(() -> Probes.getsClients(node));
     }
 
     @Test

@@ -155,7 +155,8 @@ class AccessControlIT {
 
     @Test
     void shouldServeHealthAndMetricsWithoutAToken() {
-        for (String check : List.of("/health", "/health/live", "/health/ready", "/health/started", "/metrics")) {
+        for (String check :
+                List.of("/health", "/health/live", "/health/ready", "/health/started", "/api/v1/ready", "/metrics")) {
             assertThat(cluster.primary().client().get(check).status()).isEqualTo(200);
         }
     }

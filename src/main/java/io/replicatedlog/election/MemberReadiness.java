@@ -1,0 +1,58 @@
+package io.replicatedlog.election;
+
+import io.replicatedlog.secondary.Receiver;
+import io.replicatedlog.storage.IdentityStore;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * Decides whether a load balancer may send clients to this node, and whether another node may be stopped: the node is a
+ * member, and has caught up once since its start. Reads local state only. Thread-safe.
+ */
+public final class MemberReadiness {
+
+    /**
+     * The time without any primary after which a member serves the entries that it has. Longer than the 30 s for which
+     * DNS may hide a restarted node from the primary.
+     */
+    static final long WITHOUT_PRIMARY_MS = 40_000;
+
+    private final Leadership leadership;
+    private final Receiver receiver;
+    private final IdentityStore identity;
+    private final Supplier<Optional<String>> storageFailure;
+
+    /** Set once this process has been an established primary. */
+    private volatile boolean hasLed;
+
+    public MemberReadiness(
+            Leadership leadership,
+            Receiver receiver,
+            IdentityStore identity,
+            Supplier<Optional<String>> storageFailure) {
+        this.leadership = leadership;
+        this.receiver = receiver;
+        this.identity = identity;
+        this.storageFailure = storageFailure;
+    }
+
+    /** This node is an established primary, so it has every committed entry. */
+    public void leads() {
+        hasLed = true;
+    }
+
+    /** The reason why this node is not ready; empty if it is. */
+    public Optional<String> obstacle() {
+        if (storageFailure.get().isPresent()) {
+            return Optional.of("The storage of this node has failed");
+        }
+        if (!leadership.isMember()) {
+            return Optional.of("This node is not a member of a log");
+        }
+        if (!identity.load().isComplete()) {
+            return Optional.of("This node lacks entries, and is being refilled");
+        }
+        boolean isReady = hasLed || receiver.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;
+        return isReady ? Optional.empty() : Optional.of("This node has not caught up with a primary since its start");
+    }
+}

@@ -1,0 +1,105 @@
+package io.replicatedlog.election;
+
+import static io.replicatedlog.election.MemberReadiness.WITHOUT_PRIMARY_MS;
+import static io.replicatedlog.election.SampleNode.LAST_EPOCH;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.election.SampleNode.Configured;
+import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.Members;
+import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.secondary.Receiver;
+import io.replicatedlog.storage.Identity;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class MemberReadinessTest {
+
+    private final SampleNode node = new SampleNode(Configured.PLAIN);
+    private final Receiver receiver = new Receiver(node.replica, () -> {}, epoch -> false, node.time);
+    private Optional<String> storageFailure = Optional.empty();
+    private final MemberReadiness readiness =
+            new MemberReadiness(node.leadership, receiver, node.identity, () -> storageFailure);
+
+    private void startAsMember() {
+        node.holding("a").storesMembers(3);
+        node.started();
+    }
+
+    @Test
+    void shouldNeverBeReadyWithoutALog() {
+        node.started().passes(2 * WITHOUT_PRIMARY_MS);
+
+        assertThat(readiness.obstacle().orElseThrow()).contains("lacks entries");
+    }
+
+    @Test
+    void shouldNotBeReadyAfterItsRemoval() {
+        startAsMember();
+        readiness.leads();
+        Members present = node.stored().members().orElseThrow();
+
+        node.identity.update(known -> known.changed(present.left(SampleMembers.member(1))));
+
+        assertThat(readiness.obstacle().orElseThrow()).contains("not a member");
+    }
+
+    @Test
+    void shouldBeReadyOnceItHasEverythingThatIsCommitted() {
+        startAsMember();
+        Batch level = node.heartbeat(2, LAST_EPOCH);
+        receiver.receive(new Batch(
+                level.currentEpoch(),
+                level.previousEpoch(),
+                5,
+                level.start(),
+                5,
+                0,
+                level.acknowledged(),
+                0,
+                level.node(),
+                level.primary(),
+                level.members(),
+                level.records()));
+        assertThat(readiness.obstacle().orElseThrow()).contains("not caught up");
+
+        receiver.receive(level);
+
+        assertThat(readiness.obstacle()).isEmpty();
+    }
+
+    @Test
+    void shouldBeReadyWithoutAPrimaryAfterTheLimit() {
+        startAsMember();
+        node.passes(WITHOUT_PRIMARY_MS - 1);
+        assertThat(readiness.obstacle()).isPresent();
+
+        node.passes(1);
+
+        assertThat(readiness.obstacle()).isEmpty();
+    }
+
+    @Test
+    void shouldWaitForAPrimaryThatOnlyTheOthersHave() {
+        startAsMember();
+        node.passes(WITHOUT_PRIMARY_MS / 2);
+        node.startsPreVote();
+        node.third.refusesPreVote(Reason.LED, LAST_EPOCH);
+
+        node.passes(WITHOUT_PRIMARY_MS - 1);
+
+        assertThat(readiness.obstacle()).isPresent();
+    }
+
+    @Test
+    void shouldNotBeReadyAfterALossOrWithAFailedStorage() {
+        startAsMember();
+        readiness.leads();
+        assertThat(readiness.obstacle()).isEmpty();
+
+        node.identity.update(Identity::incomplete);
+        assertThat(readiness.obstacle().orElseThrow()).contains("lacks entries");
+        storageFailure = Optional.of("damaged");
+        assertThat(readiness.obstacle().orElseThrow()).contains("storage");
+    }
+}
