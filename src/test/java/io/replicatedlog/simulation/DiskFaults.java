@@ -70,6 +70,20 @@ final class DiskFaults {
         }
     }
 
+    /** Copies the disk of a secondary, and soon rolls it back without a primary. Random faults would hardly meet so. */
+    void rollBackBeforeElection() {
+        Node node = cluster.randomNode();
+        if (run.isHealed()) {
+            return;
+        }
+        if (mayRollBack(node)) {
+            rollBackWithoutPrimary(node);
+        } else if (node.knowsLog() && !node.disk.hasCopy() && lossLimit.isEveryLogComplete()) {
+            node.disk.copy();
+        }
+        run.time.after(run.random.nextLong(Run.MAX_FAULT_MS / 2), this::rollBackBeforeElection);
+    }
+
     private boolean mayRollBack(Node node) {
         return node.isUp()
                 && node.disk.hasCopy()
@@ -100,7 +114,8 @@ final class DiskFaults {
             if (mayRollBack(node)
                     && primary.isPrimary()
                     && others.stream().allMatch(other -> knowsMoreThanCopy(other, node))) {
-                processes.restart(primary, false);
+                primary.kill();
+                run.time.after(run.random.nextLong(4 * Run.MAX_FAULT_MS), primary::startIfDown);
                 rollBack(node);
             }
         });

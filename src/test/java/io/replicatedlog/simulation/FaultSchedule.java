@@ -33,6 +33,9 @@ final class FaultSchedule {
         if (run.kind == Kind.ROT) {
             run.repeat(disks::flipBit);
         }
+        if (run.kind == Kind.LOST_DISKS && run.random.nextBoolean()) {
+            disks.rollBackBeforeElection();
+        }
         if (run.kind == Kind.FILE) {
             processes.restartAfterTruncations();
             if (cluster.nodes.size() > 2) {
