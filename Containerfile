@@ -33,10 +33,11 @@ COPY --from=build --chown=1001:0 /build/target/classes/io/ /opt/replicated-log/i
 COPY container/ scripts/warm-caches /usr/local/bin/
 
 USER 1001
-# Starts the server once, with its log in memory: every container starts with its workarea. The archive of classes stays behind: the JVM
-# calls one that was made beside an agent, as the server has it, fit for tests only.
-RUN warm-caches /opt/ol/wlp /opt/ol/caches 8080 && rm /opt/ol/caches/classes.jsa /opt/ol/caches/jvm-arguments && \
-    chmod -R g=u /opt/ol/caches
+# Starts the server once, with its log in memory: every container starts with its workarea. The archive of classes stays behind,
+# because nodes run with the server's agent. An image without caches only starts more slowly.
+RUN if warm-caches /opt/ol/wlp /opt/ol/caches 8080; then \
+      cd /opt/ol/caches && rm -f classes.jsa jvm-arguments checksum && chmod -R g=u . ; \
+    fi
 
 # What runs is what was built: files are not watched.
 ENV UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPLICATEDLOG_DATA_DIRECTORY=/data \

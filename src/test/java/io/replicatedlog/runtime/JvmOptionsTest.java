@@ -18,7 +18,11 @@ class JvmOptionsTest {
 
     /** The JVM would choose the serial collector with one processor, as in a small container. */
     @ParameterizedTest
-    @CsvSource({"-XX:ActiveProcessorCount=1, UseG1GC", "-XX:+UseParallelGC, UseParallelGC"})
+    @CsvSource({
+        "-XX:ActiveProcessorCount=1, UseG1GC",
+        "-XX:+UseParallelGC, UseParallelGC",
+        "-XX:+OptionThatThisJvmLacks, UseG1GC"
+    })
     void shouldSelectTheCollector(String added, String collector) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -12,6 +12,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.storage.IdentityStore;
+import io.replicatedlog.system.fixture.Command;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.BindException;
@@ -73,6 +74,7 @@ class ClusterScriptTest {
                 target.resolve("classes"), Path.of("target/classes").toAbsolutePath());
         Path server = write("target/liberty/wlp/bin/server", """
                 #!/bin/bash
+                echo "without agent: $WLP_SKIP_BOOTSTRAP_AGENT; arguments: $JVM_ARGS"
                 exec '%s' -XX:TieredStopAtLevel=1 -cp '%s' "-Dserver=$0" %s replicated-log
                 """.formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
@@ -81,8 +83,13 @@ class ClusterScriptTest {
         Files.setPosixFilePermissions(server, fromString("rwxr-xr-x"));
         write("target/liberty/wlp/usr/servers/replicated-log/server.env", "");
         Path war = write("target/liberty/wlp/usr/servers/replicated-log/apps/replicated-log.war", "");
-        Path caches = write("target/liberty/caches/jvm-arguments", "");
+        Path caches = write("target/liberty/caches/jvm-arguments", "-XX:SharedArchiveFile=classes.jsa");
         Files.createDirectory(caches.resolveSibling("workarea"));
+        Command.run(
+                "bash",
+                "-c",
+                "cd \"$0\" && cksum ./jvm-arguments | cksum >checksum",
+                caches.getParent().toString());
         Files.setLastModifiedTime(
                 caches, FileTime.fromMillis(Files.getLastModifiedTime(war).toMillis() + 1_000));
         environment.put("BASE_PORT", Integer.toString(freePorts()));
@@ -124,6 +131,39 @@ class ClusterScriptTest {
 
         assertThat(run("add").output()).contains("node2 is a member");
         assertThat(run("remove", "node2").output()).contains("node2 is removed", "node2 has stopped");
+    }
+
+    @Test
+    void shouldUseTheArchiveOfClassesOnlyIntactAndWithoutTheAgent() throws Exception {
+        Path console = checkout.resolve("target/cluster/node1/console.log");
+        assertThat(run("up", "0").status()).isZero();
+        assertThat(console).content().contains("without agent: 1;", "SharedArchiveFile");
+
+        environment.put("WLP_SKIP_BOOTSTRAP_AGENT", "");
+        restart();
+        assertThat(console).content().contains("without agent: ;").doesNotContain("SharedArchiveFile");
+
+        environment.remove("WLP_SKIP_BOOTSTRAP_AGENT");
+        write("target/liberty/caches/workarea/damaged", "x");
+        restart();
+        assertThat(console).content().contains("without agent: ;").doesNotContain("SharedArchiveFile");
+    }
+
+    /** The fake server fails without its variable, which the start for the caches does not get. */
+    @Test
+    void shouldStartWithoutCachesIfMakingThemFails() throws Exception {
+        Files.delete(checkout.resolve("target/liberty/caches/checksum"));
+
+        Run up = run("up", "0");
+
+        assertThat(up.output()).contains("the nodes start without caches", "node1 is ready");
+        assertThat(up.status()).isZero();
+        assertThat(checkout.resolve("target/liberty/caches")).doesNotExist();
+    }
+
+    private void restart() throws Exception {
+        assertThat(run("stop", "node1").status()).isZero();
+        assertThat(run("start", "node1").status()).isZero();
     }
 
     /** Both checkouts use the same directory for the cluster. */
