@@ -98,3 +98,11 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} answers appends with {{ $labels.status }}"
           description: "docs/api.md#errors says what each status means"
+
+      - alert: ReplicatedLogCertificateExpires
+        expr: replicatedlog_certificate_remaining_seconds < 14 * 24 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The TLS certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left"
+          description: "Clients and other nodes refuse an expired certificate. Replace the key store: docs/security.md#tls"

@@ -27,8 +27,9 @@
   <variable name="LOG_LEVEL" defaultValue="INFO"/>
   <variable name="LOG_TRACE" defaultValue="*=audit:io.replicatedlog.*=info"/>
 
+  <!-- Hidden messages go to trace.log. CWWKS5523E quotes a refused token. -->
   <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"
-           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,CWWKS5522E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
+           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,CWWKS5522E,CWWKS5523E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
 
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the
@@ -37,7 +38,7 @@
   <variable name="ACCESS_LOG" defaultValue="false"/>
   <httpAccessLogging id="accessLog" enabled="${ACCESS_LOG}" filePath="${server.output.dir}/logs/access.log"
                      logFormat="%{yyyy-MM-dd'T'HH:mm:ss.SSSZ}t %h &quot;%r&quot; %s %b %{R}W us" maxFileSize="20" maxFiles="5"/>
-  <httpEndpoint id="defaultHttpEndpoint" host="${HTTP_HOST}" httpPort="${HTTP_PORT}" accessLoggingRef="accessLog">
+  <httpEndpoint id="defaultHttpEndpoint" host="${HTTP_HOST}" httpPort="${HTTP_PORT}" accessLoggingRef="accessLog" onError="FAIL">
     <headers setIfMissing="Cache-Control:no-store" add="Vary:Accept" remove="${list(removed.headers)}"/>
   </httpEndpoint>
   <!-- A client has 10 s for each 8 KiB, or chunk, of a body, and 75 s for its next request (clients close after 60 s). The application knows how large a body may
@@ -80,6 +81,9 @@
   <!-- The platform's default scheduler is taken away: RESTEasy looks it up for each request that is answered later, without using it,
        and gives up only once there is none. That took a seventh of the processor time of an append. -->
   <managedScheduledExecutorService id="DefaultManagedScheduledExecutorService" javaCompDefaultName=""/>
+
+  <!-- The ports open after the application has started, or after this time. The application first checks that they are free. -->
+  <applicationManager startTimeout="10m"/>
 
   <webApplication location="replicated-log.war" contextRoot="/"/>
 </server>

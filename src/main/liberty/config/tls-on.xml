@@ -16,9 +16,10 @@
 
   <!-- Certificates are renewed while the node runs: new connections use what is in the files, whatever UPDATE_TRIGGER says of the others.
        The node calls others with the same settings, and with the names that they are called by. -->
-  <ssl id="defaultSSLConfig" keyStoreRef="defaultKeyStore" trustStoreRef="trustStore" sslProtocol="TLSv1.3,TLSv1.2"
+  <ssl id="defaultSSLConfig" keyStoreRef="nodeKeyStore" trustStoreRef="trustStore" sslProtocol="TLSv1.3,TLSv1.2"
        verifyHostname="true"/>
-  <keyStore id="defaultKeyStore" location="${TLS_KEY_STORE}" password="${TLS_KEY_STORE_PASSWORD}" type="PKCS12"
+  <!-- Not named defaultKeyStore: the server would replace a missing file by a certificate that no caller trusts. -->
+  <keyStore id="nodeKeyStore" location="${TLS_KEY_STORE}" password="${TLS_KEY_STORE_PASSWORD}" type="PKCS12"
             readOnly="true" updateTrigger="polled" pollingRate="2s"/>
   <keyStore id="trustStore" location="${TLS_TRUST_STORE}" password="${TLS_KEY_STORE_PASSWORD}" type="PKCS12"
             readOnly="true" updateTrigger="polled" pollingRate="2s"/>

@@ -7,6 +7,7 @@ import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.ConfigurationException;
 import io.replicatedlog.runtime.FileLimit;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.Settings;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -14,6 +15,7 @@ import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
 import java.util.logging.Logger;
+import org.eclipse.microprofile.config.Config;
 
 /** Starts this node, or stops the server if the configuration is wrong. */
 @ApplicationScoped
@@ -28,6 +30,9 @@ public class NodeStartup {
     private static final int UNUSABLE_STORAGE = 74;
 
     @Inject
+    private Config settings;
+
+    @Inject
     private Instance<NodeConfig> configured;
 
     @Inject
@@ -35,7 +40,7 @@ public class NodeStartup {
 
     void start(@Observes @Priority(LIBRARY_BEFORE) Startup startup) {
         try {
-            start(configured.get());
+            start(StartChecks.checked(Settings.of(settings), configured::get));
         } catch (RuntimeException e) {
             // The container wraps what a bean throws while it is made, each kind of bean in another way.
             Throwable cause = e;
@@ -64,14 +69,16 @@ public class NodeStartup {
         replication.start();
     }
 
-    /** The server is stopped from another thread: its shutdown waits for this one. */
+    /**
+     * Ends the process at once, so that the reason is its last line: an orderly stop of the server writes many more. The node has
+     * accepted no request yet.
+     */
     private static void refuse(Throwable why) {
         boolean isConfiguration = why instanceof ConfigurationException;
         LOG.severe((isConfiguration
                         ? "Node stops, its configuration is wrong: "
                         : "Node stops, its storage cannot be used: ")
                 + why.getMessage());
-        int status = isConfiguration ? WRONG_CONFIGURATION : UNUSABLE_STORAGE;
-        new Thread(() -> System.exit(status), "stop-node").start();
+        Runtime.getRuntime().halt(isConfiguration ? WRONG_CONFIGURATION : UNUSABLE_STORAGE);
     }
 }

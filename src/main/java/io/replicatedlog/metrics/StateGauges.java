@@ -13,12 +13,14 @@ import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.Replication.SecondaryStatus;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
+import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.Settings;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.NamedStreams;
@@ -27,11 +29,13 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 
@@ -58,6 +62,9 @@ public class StateGauges {
 
     @Inject
     private NodeConfig config;
+
+    @Inject
+    private Config settings;
 
     @Inject
     private Log log;
@@ -111,6 +118,20 @@ public class StateGauges {
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names of streams in memory", streams::count);
         registerRole();
+        registerCertificate();
+    }
+
+    private void registerCertificate() {
+        CertificateWatch watch =
+                new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnd, Instant::now);
+        gauge(
+                "replicatedlog.certificate.remaining.seconds",
+                "The time until this node's TLS certificate expires; NaN without TLS",
+                watch::remainingSeconds);
+        if (config.access().tls()) {
+            watch.check();
+            threads.every(CertificateWatch.PERIOD_MS, watch::check);
+        }
     }
 
     private void registerRole() {

@@ -16,6 +16,23 @@ final class ServerTls {
         return RenewableTls.context(ServerTls::current);
     }
 
+    /** Decodes a password that Open Liberty's {@code securityUtility} has encoded, as in <code>{xor}…</code>. */
+    static String decoded(String password) {
+        if (!password.startsWith("{")) {
+            return password;
+        }
+        try {
+            Object plain = Class.forName(PLATFORM + "JSSEHelper")
+                    .getClassLoader()
+                    .loadClass("com.ibm.websphere.crypto.PasswordUtil")
+                    .getMethod("passwordDecode", String.class)
+                    .invoke(null, password);
+            return plain == null ? password : (String) plain;
+        } catch (ReflectiveOperationException e) {
+            return password; // the stores then refuse it, unless it is the password itself
+        }
+    }
+
     /**
      * The current context of the server's configuration. {@code SSLContext.getDefault()} would trust the authorities of
      * the JDK instead. This API of Open Liberty is in no repository, and exists only with its feature Transport

@@ -12,6 +12,11 @@ public final class ConfigurationException extends ReplicatedLogException {
     }
 
     public ConfigurationException(String property, String value, String allowed) {
-        super(property + " is \"" + value.replaceAll("\\R", " ") + "\"; allowed: " + allowed);
+        super(property + " is \"" + shown(value) + "\"; allowed: " + allowed);
+    }
+
+    /** One line, without the user name and password of a URL. */
+    private static String shown(String value) {
+        return value.replaceAll("\\R", " ").replaceFirst("^(\\w+://)?.*:.*@", "$1***@");
     }
 }

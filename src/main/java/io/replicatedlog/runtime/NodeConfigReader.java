@@ -37,6 +37,10 @@ public final class NodeConfigReader {
     private final Set<String> names = new HashSet<>();
 
     private final Function<String, Optional<String>> source;
+
+    /** Values that the launcher and the server provide; they are not among the {@link #names}. */
+    private final Settings launch;
+
     private final long heapBytes;
     private final Predicate<String> runtime;
 
@@ -51,6 +55,7 @@ public final class NodeConfigReader {
             names.add(name);
             return source.apply(name);
         };
+        this.launch = name -> source.apply(name).filter(value -> !value.isEmpty());
         this.heapBytes = heapBytes;
         this.runtime = runtime;
     }
@@ -216,6 +221,9 @@ public final class NodeConfigReader {
     }
 
     private static List<URI> urls(String property, String value, boolean tls) {
+        if (value.contains("@")) { // before the list is split: a password may contain a comma
+            throw new ConfigurationException(property, value, "URLs without a user name and password");
+        }
         List<URI> urls = new ArrayList<>();
         for (String part : Arrays.stream(value.split(","))
                 .map(String::strip)
@@ -306,11 +314,11 @@ public final class NodeConfigReader {
     }
 
     private Path dataDirectory() {
-        String property = "replicatedlog.data-directory";
+        String property = DataPlace.PROPERTY;
         String value = value(property).orElse("data").strip();
         try {
             if (!value.isEmpty()) {
-                return Path.of(value).toAbsolutePath().normalize();
+                return DataPlace.of(Path.of(value), launch);
             }
         } catch (InvalidPathException e) {
             // An invalid path gets the same message as an empty one.

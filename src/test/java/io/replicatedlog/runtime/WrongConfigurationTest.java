@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +57,6 @@ class WrongConfigurationTest {
                 "http://a:8081//",
                 "http://a:8081?x=1",
                 "http://a:8081#x",
-                "http://user@a:8081",
                 "http://a b",
                 "http://a:8081;http://b:8081",
                 "\\\\a"
@@ -64,6 +64,27 @@ class WrongConfigurationTest {
     void shouldRefuseAnInvalidUrl(String value) {
         refuses("SECONDARY_URLS", value, "http:// or https://");
         refuses("replicatedlog.advertised-url", value, "http:// or https://");
+    }
+
+    /** Whichever setting a URL with a password is given to, also by mistake. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "http://hidden@a:8081",
+                "http://name:hidden@a:8081",
+                "name:hidden@a:8081",
+                "http://a:8080,https://name:hidden,hidden@hidden/@b:8081"
+            })
+    void shouldNotShowThePasswordOfAUrl(String url) {
+        NodeConfigReader all = new NodeConfigReader(name -> Optional.empty(), 512 << 20, type -> false);
+        all.read();
+        List<String> notRefused = List.of("replicatedlog.data-directory", "replicatedlog.tls", "UPDATE_TRIGGER");
+
+        assertThat(all.names()).filteredOn(name -> !notRefused.contains(name)).allSatisfy(name -> {
+            values.clear();
+            values.put(name, url);
+            assertThat(failure()).hasMessageNotContaining("hidden").hasNoCause();
+        });
     }
 
     @Test

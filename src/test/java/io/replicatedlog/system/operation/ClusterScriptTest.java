@@ -161,6 +161,23 @@ class ClusterScriptTest {
         assertThat(checkout.resolve("target/liberty/caches")).doesNotExist();
     }
 
+    @Test
+    void shouldPlaceARelativeDataDirectoryWhereTheCommandWasGivenUnlessThereIsALog() throws Exception {
+        environment.put("REPLICATEDLOG_DATA_DIRECTORY", "logs");
+        Path earlier = write("target/cluster/node2/replicated-log/logs/identity", "");
+        assertThat(run("up", "1").status()).isZero();
+        assertThat(checkout.resolve("target/cluster/node1/data-directory"))
+                .hasContent(checkout.resolve("logs/node1").toString());
+        assertThat(checkout.resolve("target/cluster/node2/data-directory"))
+                .hasContent(earlier.getParent().toString());
+
+        Path fromElsewhere = write("elsewhere/logs/node1/identity", "").getParent();
+        write("target/cluster/node1/data-directory", fromElsewhere.toString());
+        restart();
+
+        assertThat(checkout.resolve("target/cluster/node1/data-directory")).hasContent(fromElsewhere.toString());
+    }
+
     private void restart() throws Exception {
         assertThat(run("stop", "node1").status()).isZero();
         assertThat(run("start", "node1").status()).isZero();

@@ -12,7 +12,7 @@ import java.util.List;
 /** A certificate authority and key stores with its certificates, made with the JDK's keytool. */
 final class KeyStores {
 
-    static final String PASSWORD = "changeit";
+    static final String PASSWORD = "password-of-the-stores";
 
     private static final String KEYTOOL =
             Path.of(System.getProperty("java.home"), "bin", "keytool").toString();

@@ -71,7 +71,7 @@ class TlsIT {
                         // its answer.
                         "REPLICATEDLOG_RECOVERY_ANSWERS",
                         "1"));
-        trusting = new LogClient(url(PRIMARY_PORT), Duration.ofSeconds(20)).with(trusting(stores));
+        trusting = new LogClient(url(PRIMARY_PORT), Duration.ofSeconds(20)).with(trusting(stores.trust()));
         for (LibertyNode node : new LibertyNode[] {secondary, impostor, primary}) {
             node.launch();
         }
@@ -204,9 +204,9 @@ class TlsIT {
         return "https://localhost:" + port;
     }
 
-    private static SSLContext trusting(KeyStores stores) throws Exception {
+    static SSLContext trusting(Path trustStore) throws Exception {
         KeyStore trust = KeyStore.getInstance("PKCS12");
-        try (InputStream file = Files.newInputStream(stores.trust())) {
+        try (InputStream file = Files.newInputStream(trustStore)) {
             trust.load(file, KeyStores.PASSWORD.toCharArray());
         }
         TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

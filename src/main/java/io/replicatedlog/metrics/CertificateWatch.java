@@ -1,0 +1,61 @@
+package io.replicatedlog.metrics;
+
+import io.replicatedlog.runtime.ConfigurationException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Supplier;
+import java.util.logging.Logger;
+
+/** Follows the end of this node's certificate through renewals, and warns before it. One thread at a time checks. */
+final class CertificateWatch {
+
+    /** The period of {@link #check}, in milliseconds. */
+    static final long PERIOD_MS = 60_000;
+
+    /** The same as in {@code monitoring/alerts.yaml}. */
+    private static final Duration NOTICE = Duration.ofDays(14);
+
+    private static final Duration REPEAT = Duration.ofDays(1);
+    private static final Logger LOG = Logger.getLogger(CertificateWatch.class.getName());
+
+    private final Supplier<Instant> stored;
+    private final Supplier<Instant> clock;
+
+    private volatile Instant end;
+    private String lastWarning = "";
+    private Instant warnedAt = Instant.MIN;
+
+    /** @param stored reads the end from the key store, or throws a {@link ConfigurationException} */
+    CertificateWatch(Supplier<Instant> stored, Supplier<Instant> clock) {
+        this.stored = stored;
+        this.clock = clock;
+    }
+
+    /** Negative after the end; NaN until the key store has been read. */
+    double remainingSeconds() {
+        return end == null ? Double.NaN : Duration.between(clock.get(), end).toSeconds();
+    }
+
+    void check() {
+        Instant now = clock.get();
+        try {
+            end = stored.get();
+        } catch (ConfigurationException e) {
+            warn(now, "Cannot read the key store; the next start will fail: " + e.getMessage());
+            return;
+        }
+        if (now.isAfter(end)) {
+            warn(now, "The TLS certificate expired at " + end + "; callers refuse this node. Replace TLS_KEY_STORE");
+        } else if (now.plus(NOTICE).isAfter(end)) {
+            warn(now, "The TLS certificate expires at " + end + "; replace TLS_KEY_STORE before then");
+        }
+    }
+
+    private void warn(Instant now, String warning) {
+        if (!warning.equals(lastWarning) || !now.isBefore(warnedAt.plus(REPEAT))) {
+            LOG.warning(warning);
+            lastWarning = warning;
+            warnedAt = now;
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.replicatedlog.protocol;
+
+import io.replicatedlog.runtime.AccessFiles;
+import io.replicatedlog.runtime.ConfigurationException;
+import io.replicatedlog.runtime.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.UnrecoverableKeyException;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Reads the server's key store and trust store. With a store that it cannot use, the server would run without its port. */
+public final class TlsStores {
+
+    private static final String KEYS = "TLS_KEY_STORE";
+    private static final String TRUST = "TLS_TRUST_STORE";
+    private static final String PASSWORD = "TLS_KEY_STORE_PASSWORD";
+
+    private final Settings settings;
+
+    public TlsStores(Settings settings) {
+        this.settings = settings;
+    }
+
+    /** @throws ConfigurationException unless both stores can be used */
+    public void check() {
+        certificateEnd();
+        read(TRUST, "a PKCS12 file with the certificates of authorities", store -> {
+            if (store.size() == 0) {
+                throw new KeyStoreException("the file has no trusted certificate");
+            }
+            return store;
+        });
+    }
+
+    /**
+     * The earliest end among this node's certificate and the certificates of its chain, as the file has them now.
+     *
+     * @throws ConfigurationException if the key store cannot be used
+     */
+    public Instant certificateEnd() {
+        return read(KEYS, "a PKCS12 file with a private key and its certificate", store -> {
+            List<Certificate> chains = new ArrayList<>();
+            for (String alias : Collections.list(store.aliases())) {
+                if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
+                    store.getKey(alias, password());
+                    chains.addAll(List.of(store.getCertificateChain(alias)));
+                }
+            }
+            return chains.stream()
+                    .map(certificate ->
+                            ((X509Certificate) certificate).getNotAfter().toInstant())
+                    .min(Instant::compareTo)
+                    .orElseThrow(() -> new KeyStoreException("the file has no private key"));
+        });
+    }
+
+    private interface Reading<T> {
+        T from(KeyStore store) throws GeneralSecurityException;
+    }
+
+    private <T> T read(String name, String allowed, Reading<T> reading) {
+        Path file = file(name, allowed);
+        try (InputStream bytes = Files.newInputStream(file)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(bytes, password());
+            return reading.from(store);
+        } catch (IOException | GeneralSecurityException e) {
+            if (e instanceof UnrecoverableKeyException || e.getCause() instanceof UnrecoverableKeyException) {
+                throw new ConfigurationException(PASSWORD, "the password of " + file);
+            }
+            throw AccessFiles.unusable(name, file, allowed, file, e);
+        }
+    }
+
+    /** A path from the environment is absolute by now; the server looks for other relative paths among its own files. */
+    private Path file(String name, String allowed) {
+        Path file = Path.of(settings.get(name).orElseThrow(() -> new ConfigurationException(name, "", allowed)));
+        return settings.get("server.config.dir")
+                .filter(server -> !Files.exists(file))
+                .map(server -> Path.of(server, "resources", "security").resolve(file))
+                .orElse(file);
+    }
+
+    private char[] password() {
+        return settings.get(PASSWORD)
+                .map(ServerTls::decoded)
+                .orElseThrow(() -> new ConfigurationException(PASSWORD, "", "the password of both stores"))
+                .toCharArray();
+    }
+}

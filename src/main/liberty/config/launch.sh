@@ -1,0 +1,50 @@
+# shellcheck shell=sh
+# Sourced by server.env, before the server's script changes to its output directory.
+
+# Relative paths start at the directory of the command. The application resolves its data directory itself.
+export COMMAND_DIRECTORY="$PWD"
+[ -n "${REPLICATEDLOG_DATA_DIRECTORY-}" ] || unset REPLICATEDLOG_DATA_DIRECTORY
+
+# absolute PATH [DIRECTORY…]: prints PATH from the first DIRECTORY that has it, else from the directory of the command. Earlier
+# releases looked in these directories. URLs and paths that begin with a variable of the server stay as they are.
+absolute() (
+  path=$1
+  shift
+  case $path in /* | '$'* | file:* | *://*) printf '%s\n' "$path" && exit ;; esac
+  for directory in "$@"; do
+    [ ! -e "$directory/$path" ] || { printf '%s\n' "$directory/$path" && exit; }
+  done
+  printf '%s\n' "$PWD/$path"
+)
+
+case $WLP_OUTPUT_DIR in
+  /*) ;;
+  *)
+    # Earlier releases applied a relative output directory twice; a log that is there stays in use.
+    twice=$WLP_OUTPUT_DIR/$SERVER_NAME/$WLP_OUTPUT_DIR
+    [ ! -e "$twice/$SERVER_NAME/data/identity" ] || WLP_OUTPUT_DIR=$twice
+    WLP_OUTPUT_DIR=$PWD/$WLP_OUTPUT_DIR
+    ;;
+esac
+node_output=$WLP_OUTPUT_DIR/$SERVER_NAME
+
+store() { absolute "$1" "$node_output" "$SERVER_CONFIG_DIR/resources/security" "$node_output/resources/security"; }
+
+[ -z "${LOG_DIR-}" ] || LOG_DIR=$(absolute "$LOG_DIR")
+[ -z "${TLS_KEY_STORE-}" ] || TLS_KEY_STORE=$(store "$TLS_KEY_STORE")
+[ -z "${TLS_TRUST_STORE-}" ] || TLS_TRUST_STORE=$(store "$TLS_TRUST_STORE")
+[ -z "${MP_JWT_VERIFY_PUBLICKEY_LOCATION-}" ] ||
+  MP_JWT_VERIFY_PUBLICKEY_LOCATION=$(absolute "$MP_JWT_VERIFY_PUBLICKEY_LOCATION" "$node_output")
+[ -z "${VARIABLE_SOURCE_DIRS-}" ] || VARIABLE_SOURCE_DIRS=$(
+  IFS=:
+  set -f
+  for directory in $VARIABLE_SOURCE_DIRS; do
+    [ -z "$directory" ] || absolute "$directory" "$node_output"
+  done | paste -s -d : -
+)
+
+# Libraries of the server change the case of names by the rules of the language: in Turkish they find no variable with an I.
+# The last option counts, and Java reads _JAVA_OPTIONS after all others.
+english='-Duser.language=en -Duser.country=US'
+JVM_ARGS="${JVM_ARGS-} $english"
+[ -z "${_JAVA_OPTIONS-}" ] || _JAVA_OPTIONS="$_JAVA_OPTIONS $english"
