@@ -163,7 +163,8 @@ class ProtectedStartIT {
     /** The console, and all log files: messages, traces, requests, and the server's reports of exceptions. */
     private static String written(String name, LibertyNode node) throws IOException {
         StringBuilder all = new StringBuilder(node.log());
-        try (Stream<Path> logs = Files.walk(directory.resolve("logs-" + name))) {
+        Path requests = Path.of("target/system-tests/protected-start", name, "replicated-log/logs/access.log");
+        try (Stream<Path> logs = Stream.concat(Files.walk(directory.resolve("logs-" + name)), Stream.of(requests))) {
             for (Path log : logs.filter(Files::isRegularFile).toList()) {
                 Files.readAllLines(log, ISO_8859_1)
                         .forEach(line -> all.append('\n')
