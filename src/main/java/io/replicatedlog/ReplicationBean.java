@@ -1,5 +1,10 @@
 package io.replicatedlog;
 
+import org.eclipse.microprofile.config.Config;
+import java.time.Instant;
+import io.replicatedlog.runtime.Settings;
+import io.replicatedlog.protocol.TlsStores;
+import io.replicatedlog.protocol.CertificateWatch;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.election.ElectionMeters;
@@ -335,5 +340,16 @@ public class ReplicationBean {
     @Singleton
     Subscriptions subscriptions() {
         return new Subscriptions(config.bounds().maxSubscribers());
+    }
+
+    @Produces
+    @Singleton
+    CertificateWatch certificate(Config settings) {
+        CertificateWatch watch = new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnd, Instant::now);
+        if (config.access().tls()) {
+            watch.check();
+            threads.every(CertificateWatch.PERIOD_MS, watch::check);
+        }
+        return watch;
     }
 }

@@ -70,7 +70,11 @@ class Promotion {
 
     private static URI named(byte[] body) {
         try {
-            return URI.create(JsonBody.url(body, "node"));
+            String url = JsonBody.url(body, "node");
+            if (url.contains("@")) { // the answer would repeat a password
+                throw new IllegalArgumentException();
+            }
+            return URI.create(url);
         } catch (IllegalArgumentException e) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST, "Send {\"node\":\"http://host:port\"}, the URL of a member");

@@ -1,5 +1,6 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.http.BadRequestProblem;
@@ -58,6 +59,9 @@ public class ReplicateResource {
     @Inject
     private LinearizableReads linearizable;
 
+    @Inject
+    private CertificateWatch certificate;
+
     @POST
     @Path("/replicate")
     @Consumes(Batch.MEDIA_TYPE)
@@ -106,12 +110,16 @@ public class ReplicateResource {
 
     /**
      * A pre-vote request: whether this node would vote for the caller. The answer is this node's position:
-     * {@link WireJson}.
+     * {@link WireJson}. Nodes also use it to find out whether this one can be called. So it fails with an expired
+     * certificate, as it would on a new connection.
      */
     @POST
     @Path("/question")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> preVote(InputStream body) throws IOException {
+        if (certificate.hasExpired()) {
+            throw new BadRequestProblem(ProblemType.NOT_READY, "The TLS certificate of this node has expired");
+        }
         return bodies.readCall(body, bytes -> understood(bytes, WireJson::preVoteRequest))
                 .thenApply(request -> position(leadership.answerPreVote(request)))
                 .exceptionally(ProblemMapper::answer);

@@ -1,5 +1,6 @@
 package io.replicatedlog.metrics;
 
+import io.replicatedlog.protocol.CertificateWatch;
 import static io.replicatedlog.primary.ReplicationMeters.described;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 
@@ -64,7 +65,7 @@ public class StateGauges {
     private NodeConfig config;
 
     @Inject
-    private Config settings;
+    private CertificateWatch certificate;
 
     @Inject
     private Log log;
@@ -117,21 +118,11 @@ public class StateGauges {
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names of streams in memory", streams::count);
-        registerRole();
-        registerCertificate();
-    }
-
-    private void registerCertificate() {
-        CertificateWatch watch =
-                new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnd, Instant::now);
         gauge(
                 "replicatedlog.certificate.remaining.seconds",
                 "The time until this node's TLS certificate expires; NaN without TLS",
-                watch::remainingSeconds);
-        if (config.access().tls()) {
-            watch.check();
-            threads.every(CertificateWatch.PERIOD_MS, watch::check);
-        }
+                certificate::remainingSeconds);
+        registerRole();
     }
 
     private void registerRole() {

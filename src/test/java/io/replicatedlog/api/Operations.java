@@ -71,7 +71,7 @@ final class Operations {
             POST /api/v1/internal/replicate: INVALID_MESSAGE FOREIGN_LOG FENCED LED NOT_A_MEMBER DIVERGED \
                 STORAGE_FAILED LOG_FULL
             POST /api/v1/internal/promise: STORAGE_FAILED FENCED LED NOT_A_MEMBER MEMBERS_CHANGED
-            POST /api/v1/internal/question: FOREIGN_LOG NOT_A_MEMBER MEMBERS_CHANGED LED FURTHER
+            POST /api/v1/internal/question: FOREIGN_LOG NOT_A_MEMBER MEMBERS_CHANGED LED FURTHER NOT_READY
             POST /api/v1/internal/stand: FENCED STORAGE_FAILED
             POST /api/v1/internal/read-index: TOO_MANY_READERS PRIMARY_UNKNOWN
             """.lines().map(line -> line.split(": +")).collect(toMap(line -> line[0], line -> problems(line[1])));

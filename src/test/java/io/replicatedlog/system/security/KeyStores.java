@@ -70,6 +70,13 @@ final class KeyStores {
         return directory.resolve(name + ".p12");
     }
 
+    /** Creates a key whose certificate has expired. */
+    Path expired() throws IOException {
+        Files.deleteIfExists(directory.resolve("expired.p12"));
+        generate("expired", "-startdate", "-40d");
+        return directory.resolve("expired.p12");
+    }
+
     /** Atomically adds another authority to the trust store. */
     void trustAlso(KeyStores other) throws IOException {
         Files.copy(trust(), directory.resolve("next.p12"), StandardCopyOption.REPLACE_EXISTING);

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.security;
 
+import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -136,6 +137,18 @@ class TlsIT {
                 .until(() -> trusting.append("renewed", 2, 5_000).status() == 200);
         assertThat(secondary.client().append("forwarded after that", 2).status())
                 .isEqualTo(200);
+    }
+
+    /** Other nodes keep their connections for ever, and would not notice the end of the certificate by themselves. */
+    @Test
+    void shouldFailTheProbeOfOtherNodesWithAnExpiredCertificate() throws Exception {
+        Callable<String> probe = () -> impostor.client().post("/api/v1/internal/question", "{}").problem();
+        assertThat(probe.call()).isEqualTo("bad-request");
+
+        KeyStores.replace(stores.directory().resolve("impostor.p12"), stores.expired());
+
+        await().atMost(Duration.ofSeconds(30)).until(probe, "not-ready"::equals);
+        assertThat(impostor.log()).contains("The TLS certificate expired at");
     }
 
     /** The certificate that a node presents on a new connection. */

@@ -1,4 +1,4 @@
-package io.replicatedlog.metrics;
+package io.replicatedlog.protocol;
 
 import io.replicatedlog.runtime.ConfigurationException;
 import java.time.Duration;
@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /** Follows the end of this node's certificate through renewals, and warns before it. One thread at a time checks. */
-final class CertificateWatch {
+public final class CertificateWatch {
 
     /** The period of {@link #check}, in milliseconds. */
-    static final long PERIOD_MS = 60_000;
+    public static final long PERIOD_MS = 10_000;
 
     /** The same as in {@code monitoring/alerts.yaml}. */
     private static final Duration NOTICE = Duration.ofDays(14);
@@ -26,17 +26,23 @@ final class CertificateWatch {
     private Instant warnedAt = Instant.MIN;
 
     /** @param stored reads the end from the key store, or throws a {@link ConfigurationException} */
-    CertificateWatch(Supplier<Instant> stored, Supplier<Instant> clock) {
+    public CertificateWatch(Supplier<Instant> stored, Supplier<Instant> clock) {
         this.stored = stored;
         this.clock = clock;
     }
 
     /** Negative after the end; NaN until the key store has been read. */
-    double remainingSeconds() {
+    public double remainingSeconds() {
         return end == null ? Double.NaN : Duration.between(clock.get(), end).toSeconds();
     }
 
-    void check() {
+    /** Returns whether callers that open a new connection refuse this node. */
+    public boolean hasExpired() {
+        return remainingSeconds() < 0;
+    }
+
+    /** Reads the key store again. */
+    public void check() {
         Instant now = clock.get();
         try {
             end = stored.get();

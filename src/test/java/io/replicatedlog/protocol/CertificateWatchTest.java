@@ -1,4 +1,4 @@
-package io.replicatedlog.metrics;
+package io.replicatedlog.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
