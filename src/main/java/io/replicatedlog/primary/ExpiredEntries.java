@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * committed for that time, measured on a monotonic clock while the node ran. Before that, its timestamp decides, except
  * in two cases: the wall clock is far ahead of the newest entry from before the epoch, or the oldest entry should have
  * expired long ago. Then a clock is or was wrong, or a backup was restored: entries stay until they have expired by the
- * measured time and newer entries were appended.
+ * measured time and newer entries were appended. If the oldest entry was already too old when this node first saw it, as in a recent
+ * backup, only the measured time counts.
  *
  * <p>Not thread-safe: used by one thread at a time.
  */
@@ -45,6 +46,9 @@ final class ExpiredEntries {
      * The smallest tolerated difference between clocks, in milliseconds; a tenth of the retention time if that is more.
      */
     static final long MIN_TOLERANCE_MS = 600_000;
+
+    /** The time for which a running cluster may keep an expired entry, so that a new node can receive it, in milliseconds. */
+    private static final long TRIM_LAG_MS = 10_000;
 
     private final Log log;
     private final PrimaryLog primary;
@@ -155,14 +159,16 @@ final class ExpiredEntries {
         long oldest = timestamp(start);
         boolean isDoubtful =
                 wallClockMs - countedMs(epoch, wallClockMs) > toleranceMs || oldest < expiryMs - toleranceMs;
-        if (isDoubtful && !isReported) {
+        long knownMs = clock.nowMs() - firstSeenMs(start + 1);
+        boolean cameExpired = oldest < expiryMs - knownMs - TRIM_LAG_MS;
+        if ((isDoubtful || cameExpired) && !isReported) {
             report(oldest, wallClockMs);
         }
-        isReported = isDoubtful;
+        isReported = isDoubtful || cameExpired;
         if (isDoubtful) {
             return measured < committed ? measured : start;
         }
-        return expiredByTimestamp(measured, committed, expiryMs);
+        return cameExpired ? measured : expiredByTimestamp(measured, committed, expiryMs);
     }
 
     /** The expected wall-clock time: the newest timestamp from before the epoch plus the time measured since. */

@@ -55,7 +55,7 @@ class ExpiredEntriesTest {
             the new primary's clock is a year ahead       | 10..20            | 20 |  365 | true  | 10 | 10 | true
             ... for long                                  | 10..20            | 20 |  365 | true  | 50 | 60 | true
             ... five days ahead of a young log            | 15..20            | 20 |    5 | true  |  9 | 15 | true
-            ... less than the tolerance ahead             | 10..20            | 20 |  0.9 | true  |  0 | 11 | false
+            ... less than the tolerance ahead             | 15..20            | 20 |  0.9 | true  |  5 | 16 | false
             ... a year behind                             | 10..20            | 20 | -365 | true  | 10 | 10 | false
             ... and for long                              | 10..20            | 20 | -365 | true  | 50 | 60 | false
             it was the primary before, with this clock    | 10..19 20..20+365 | 20 |  365 | true  | 10 | 10 | true
@@ -123,6 +123,31 @@ class ExpiredEntriesTest {
                 node.time.advance(HOUR_MS);
             }
             assertThat(log.end() - log.start()).as("entries on day " + day).isEqualTo(Math.min(day, 10));
+        }
+    }
+
+    @Test
+    void shouldKeepARecentBackupForTheRetentionTimeAfterItsRestore() {
+        store("0..0");
+        SamplePrimary node = new SamplePrimary(log);
+        node.time.setWallClock(DAY_0_MS + 120_000);
+        node.establish(new Epoch(LOG_ID, 100));
+        Retention retention = new Retention(
+                log,
+                node.primary,
+                new Retention.Limits(OptionalLong.empty(), OptionalLong.of(60_000)),
+                note,
+                node.time);
+        try (LogLines lines = new LogLines(ExpiredEntries.class)) {
+            for (int second = 0; second <= 60; second += 5) {
+                retention.run();
+                assertThat(log.start()).as("start after %d s", second).isZero();
+                node.time.advance(5_000);
+            }
+            retention.run();
+
+            assertThat(log.start()).isEqualTo(1);
+            assertThat(lines.at(WARNING)).singleElement().asString().startsWith("Old entries are kept");
         }
     }
 
