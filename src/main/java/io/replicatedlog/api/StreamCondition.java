@@ -24,7 +24,8 @@ record StreamCondition(OptionalLong expected) {
     static StreamCondition parse(List<String> ifMatches, List<String> ifNoneMatches) {
         if (ifNoneMatches.isEmpty()) {
             Set<Long> ends = AppendCondition.ends(ifMatches);
-            if (ends.stream().anyMatch(end -> end < 0)) {
+            boolean isAny = ends.isEmpty() && !ifMatches.isEmpty(); // "*" would ask for a stream with entries
+            if (isAny || ends.stream().anyMatch(end -> end < 0)) {
                 throw new BadRequestProblem(
                         ProblemType.INVALID_CONDITION,
                         "If-Match must be the \"next\" of an earlier read of the stream in quotes, such as If-Match: \"17\"");

@@ -6,12 +6,15 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Priorities;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
 import jakarta.ws.rs.container.ResourceInfo;
 import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.reflect.Method;
 import java.util.List;
@@ -22,7 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Refuses unknown and repeated query parameters, so that a client does not believe that an ignored option was applied. Calls between
+ * Refuses unknown and repeated query parameters, matrix parameters, and conditions that a change does not check, so that a client does not believe that an ignored option was applied. Calls between
  * nodes are exempt, because a newer node may send more parameters. Thread-safe.
  */
 @Provider
@@ -33,6 +36,10 @@ public class UnreadParameters implements ContainerRequestFilter {
     /** Browser libraries add this parameter, with the time, so that no cache answers. */
     private static final String CACHE_BUSTER = "_";
 
+    /** The conditions that HTTP defines for requests that change something. */
+    private static final List<String> CONDITIONS =
+            List.of(HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH, HttpHeaders.IF_UNMODIFIED_SINCE);
+
     @Context
     private ResourceInfo resource;
 
@@ -41,6 +48,16 @@ public class UnreadParameters implements ContainerRequestFilter {
     @Override
     public void filter(ContainerRequestContext request) {
         Map<String, List<String>> given = parameters(request);
+        if (request.getUriInfo().getRequestUri().getRawPath().contains(";")) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "The path contains \";\"; no path has matrix parameters, and no name has this character");
+        }
+        if (!request.getMethod().equals(HttpMethod.GET) && !request.getMethod().equals(HttpMethod.HEAD)) {
+            CONDITIONS.stream()
+                    .filter(name -> request.getHeaderString(name) != null)
+                    .forEach(this::requireChecked);
+        }
         if (given.isEmpty()) {
             return;
         }
@@ -62,6 +79,19 @@ public class UnreadParameters implements ContainerRequestFilter {
                         "\"" + name + "\" is given " + values.size() + " times; send one value");
             }
         });
+    }
+
+    private void requireChecked(String condition) {
+        boolean isChecked = Stream.of(resource.getResourceMethod().getParameters())
+                .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(HeaderParam.class)))
+                .anyMatch(header -> header.value().equals(condition));
+        if (!isChecked) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_CONDITION,
+                    "This request cannot check " + condition
+                            + ". Appends accept If-Match; for an empty stream, send If-None-Match: *"
+                            + " to /api/v1/streams/NAME, or \"expect\":{\"NAME\":null} to /api/v1/append");
+        }
     }
 
     /** Reads the URL first, so that a malformed one is reported here. */
