@@ -284,9 +284,17 @@ paths:
                     retry: 1000
                     : end 18
 
+                    event: position
+                    id: 17
+                    data: {"next":18}
+
                 nothing new for five seconds:
                   value: |+
                     : end 18
+
+                    event: position
+                    id: 17
+                    data: {"next":18}
 
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
@@ -429,7 +437,7 @@ paths:
           in: header
           description: >-
             The next offset of an earlier read of this stream, or its ETag, in quotes: the messages are stored only if the stream has no
-            entry at or after it (else 412)
+            entry at or after it (else 412). * is refused
           schema: { type: string }
           example: '"42"'
         - name: If-None-Match
@@ -505,7 +513,9 @@ paths:
           example: "17"
         - name: limit
           in: query
-          description: The most entries to return, from 1 to 10,000; by default 1,000. A page ends earlier once the messages have 16 MiB
+          description: >-
+            The most entries to return. As JSON from 1 to 10,000, by default 1,000, and a page ends earlier once the messages have
+            16 MiB; as lines all by default
           schema: { type: integer, format: int32, minimum: 1 }
         - name: level
           in: query
@@ -553,6 +563,10 @@ paths:
                     data: {"offset":4711,"epoch":1,"timestamp":1767225600000,"message":"paid","stream":"order-17"}
 
                     id: 5129
+
+                    event: position
+                    id: 5129
+                    data: {"next":5130}
 
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
@@ -766,14 +780,21 @@ paths:
       tags: [Log]
       summary: Take a backup
       description: >-
-        Everything that is committed, as this node knows it, in the form that "restore" reads: with checksums, and an end
-        without which it is not whole. What is appended to a former file with its end as "from" continues it. Any node answers.
+        The committed entries, in the form that "restore" reads: with checksums, and an end without which the file is not whole.
+        An answer that is appended to a former file, with that file's end as "from", continues it. Any node answers. If the node
+        cannot send everything, it breaks the connection.
       parameters:
         - name: from
           in: query
           description: The first offset; the start of the log if absent
           schema: { type: integer, format: int64, minimum: 0, maximum: 999999999999999999 }
           example: 17
+        - name: level
+          in: query
+          description: >-
+            linearizable: a majority confirms that the backup has all entries that were committed when the request came in (else
+            503); committed: the entries that this node knows to be committed, for a node without a majority
+          schema: { type: string, enum: [linearizable, committed], default: linearizable }
       responses:
         "200":
           description: A part of a backup
@@ -790,6 +811,7 @@ paths:
         "404": { $ref: "#/components/responses/problem" }
         "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -1003,6 +1025,12 @@ components:
         Retry-After:
           description: In seconds; with 429 and 503, unless the outcome is unknown
           schema: { type: integer, examples: [1] }
+        WWW-Authenticate:
+          description: With 401
+          schema: { type: string, examples: [Bearer] }
+        Allow:
+          description: "With 405: the methods of the path"
+          schema: { type: string }
         Accept-Encoding:
           description: "With 415, for a body with another Content-Encoding"
           schema: { type: string, examples: [gzip] }

@@ -7,6 +7,7 @@ const MOST_ROWS = 1000;
 const BEFORE_THE_END = 100;
 const TOO_FAR_BEHIND = 20000;
 const AGAIN_MS = 1000;
+const SHOWN_EVENTS = ['entry', 'cut', 'trimmed'];
 
 /** The shown part of a message, in characters; a button fetches the rest. */
 const SHOWN = 500;
@@ -139,7 +140,7 @@ export class Tail {
 
   take(events) {
     this.problem = null;
-    const entries = events.map(({ name, data }) => {
+    const entries = events.filter(({ name }) => SHOWN_EVENTS.includes(name)).map(({ name, data }) => {
       const told = JSON.parse(data);
       this.next = told.end ?? told.start ?? told.offset + 1;
       if (name === 'cut') return { note: `The log was truncated, and ends at ${told.end} now` };

@@ -134,7 +134,10 @@ public class ReplicationBean {
                         RETENTION_MS),
                 tracing,
                 listener());
-        atExit = new ExitHook("answer-waiting-readers", node.readers()::close);
+        atExit = new ExitHook("answer-waiting-readers", () -> {
+            node.readers().close();
+            node.streams().endWaits();
+        });
     }
 
     private ReplicatedLogNode.Connections connections() {

@@ -1,7 +1,5 @@
 package io.replicatedlog.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
@@ -153,6 +151,7 @@ public class EntriesResource {
         }
         Client client = Client.of(request);
         threads.answer(
+                request,
                 suspended,
                 parameters
                         .awaitLevel(level)
@@ -181,10 +180,7 @@ public class EntriesResource {
         }
         long until = first + Math.min(most, Math.max(0, end - first));
         StreamingOutput output = form == Form.LINES
-                ? out -> LogPages.read(log, first, until, entry -> {
-                    out.write(EntryJson.of(entry).getBytes(UTF_8));
-                    out.write('\n');
-                })
+                ? out -> LogPages.read(log, first, until, EntryJson.lines(out))
                 : out -> {
                     JsonGenerator json = EntryJson.GENERATORS.createGenerator(out);
                     json.writeStartObject().writeStartArray("entries");
@@ -223,7 +219,7 @@ public class EntriesResource {
         ReadLevel shown = Query.level(level);
         long first = ReadParameters.resumed(lastEventId, reconnected)
                 .orElseGet(() -> parameters.from(from, shown).getAsLong());
-        streams.open(request.getAsyncContext(), shown, first, ReadParameters.leftMs(security));
+        streams.open(request, shown, first, ReadParameters.leftMs(security));
     }
 
     @GET

@@ -15,12 +15,20 @@ interface EventCursor {
     /** Completes when there may be more events. The caller may complete it, too. */
     CompletableFuture<Void> await();
 
-    /** A text without an event: says where the client stands, and shows that the connection works. */
+    /** A text without an entry: contains the {@link #position} of the client, and shows that the connection works. */
     String idle();
 
     /** One event, whose data must be on one line. */
     static String event(String name, long id, String data) {
         return "event: " + name + "\nid: " + id + "\ndata: " + data + "\n\n";
+    }
+
+    /**
+     * The event that gives a client an id to resume from, although it has received no entry. It has data, because some libraries drop
+     * an id without data.
+     */
+    static String position(long next) {
+        return event("position", next - 1, "{\"next\":" + next + "}");
     }
 
     /** The event after entries were removed that the client has received, or that were replaced: it continues at {@code end}. */

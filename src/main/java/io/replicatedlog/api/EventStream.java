@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.logging.Logger;
 
 /**
- * Sends events to one client as server-sent events. Uses a thread only while it sends. A text without an event follows after each
+ * Sends events to one client as server-sent events. Uses a thread only while it sends. A text without an entry follows after each
  * {@value #HEARTBEAT_MS} ms of silence, to detect a disconnected client; the first one is sent at once and confirms the connection. The
  * stream ends when the node has been cut off from the cluster for more than {@value #CUT_OFF_MS} ms, because it would miss new entries.
  *

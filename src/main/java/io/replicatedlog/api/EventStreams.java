@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.Transfer;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.Subscriptions;
@@ -13,6 +14,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.AsyncContext;
 import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.MediaType;
 import java.io.IOException;
@@ -57,12 +59,12 @@ class EventStreams {
      * @param forMs how long the client may read, in milliseconds
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
-    void open(AsyncContext request, ReadLevel level, long first, long forMs) throws IOException {
+    void open(HttpServletRequest request, ReadLevel level, long first, long forMs) throws IOException {
         open(request, new LogCursor(log, readers, endBefore(), level, first), forMs);
     }
 
-    /** Sends the entries of a named stream, like {@link #open(AsyncContext, ReadLevel, long, long)}. */
-    void open(AsyncContext request, String stream, long first, long forMs) throws IOException {
+    /** Sends the entries of a named stream, like {@link #open(HttpServletRequest, ReadLevel, long, long)}. */
+    void open(HttpServletRequest request, String stream, long first, long forMs) throws IOException {
         open(request, new StreamCursor(log, node.streams(), stream, endBefore(), first), forMs);
     }
 
@@ -71,13 +73,16 @@ class EventStreams {
         return offset -> whole.endBefore(offset, since);
     }
 
-    private void open(AsyncContext request, EventCursor cursor, long forMs) throws IOException {
+    private void open(HttpServletRequest suspended, EventCursor cursor, long forMs) throws IOException {
+        AsyncContext request = suspended.getAsyncContext();
+        Transfer transfer = Transfer.of(suspended);
         ServletResponse response = request.getResponse();
         Runnable unsubscribe = subscriptions.subscribe();
         request.setTimeout(0);
         response.setContentType(
                 MediaType.SERVER_SENT_EVENTS + ";charset=utf-8"); // some clients assume Latin-1 for text
         ((HttpServletResponse) response).setHeader("X-Accel-Buffering", "no"); // prevents nginx from buffering events
+        transfer.begin();
         response.flushBuffer(); // sends the headers now: the platform ignores the stream's first flush
         threads.execute(new EventStream(
                 cursor,
@@ -88,6 +93,7 @@ class EventStreams {
                 threads,
                 () -> {
                     unsubscribe.run();
+                    transfer.abort(); // events have no last one, so every end is a failure
                     complete(request);
                 }));
     }

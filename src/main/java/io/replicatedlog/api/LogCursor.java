@@ -89,6 +89,6 @@ final class LogCursor implements EventCursor {
 
     @Override
     public String idle() {
-        return ": end " + readers.end(level) + "\n\n";
+        return ": end " + readers.end(level) + "\n\n" + EventCursor.position(next);
     }
 }

@@ -9,12 +9,14 @@ import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.stream.JsonGenerator;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HEAD;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.container.AsyncResponse;
 import jakarta.ws.rs.container.Suspended;
+import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
@@ -34,6 +36,9 @@ public class MessagesResource {
 
     @Inject
     private ReaderThreads threads;
+
+    @Context
+    private HttpServletRequest request;
 
     @GET
     public void messages(
@@ -56,6 +61,7 @@ public class MessagesResource {
             json.writeEnd().flush();
         };
         threads.answer(
+                request,
                 suspended,
                 CompletableFuture.completedFuture(
                         Response.ok(output, MediaType.APPLICATION_JSON_TYPE).build()));

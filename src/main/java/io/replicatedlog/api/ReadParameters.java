@@ -58,6 +58,17 @@ class ReadParameters {
         }
     }
 
+    /**
+     * Refuses every level that shows uncommitted entries, and unknown ones.
+     *
+     * @param allowed completes the sentence "The level of"
+     */
+    static void requireCommitted(String level, String allowed) {
+        if (level != null && Query.level(level) != ReadLevel.COMMITTED) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "The \"level\" of " + allowed);
+        }
+    }
+
     /** How long the client may follow the log; refuses an expired token. */
     static long leftMs(SecurityContext security) {
         long leftMs = TokenExpiry.leftMs(security);

@@ -1,5 +1,7 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.http.StreamedBody;
+import io.replicatedlog.http.Transfer;
 import io.replicatedlog.runtime.ElasticThreads;
 import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.PostConstruct;
@@ -8,8 +10,10 @@ import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.container.AsyncResponse;
 import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.StreamingOutput;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -44,12 +48,24 @@ class ReaderThreads implements Executor {
 
     /**
      * Writes a response once it is complete. (JAX-RS may write the result of a returned stage on the thread that
-     * received the request.)
+     * received the request.) A streamed body that fails breaks the connection.
+     *
+     * @return completes when the response has been written or given up
      */
-    void answer(AsyncResponse request, CompletionStage<Response> answer) {
-        answer.whenCompleteAsync(
-                (response, failure) -> request.resume(failure == null ? response : ProblemMapper.answer(failure)),
+    CompletionStage<?> answer(HttpServletRequest request, AsyncResponse suspended, CompletionStage<Response> answer) {
+        Transfer transfer = Transfer.of(request);
+        return answer.whenCompleteAsync(
+                (response, failure) ->
+                        suspended.resume(failure == null ? guarded(response, transfer) : ProblemMapper.answer(failure)),
                 this);
+    }
+
+    private static Response guarded(Response response, Transfer transfer) {
+        return response.getEntity() instanceof StreamingOutput body
+                ? Response.fromResponse(response)
+                        .entity(new StreamedBody(body, transfer))
+                        .build()
+                : response;
     }
 
     @Override

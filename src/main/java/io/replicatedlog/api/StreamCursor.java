@@ -27,8 +27,10 @@ final class StreamCursor implements EventCursor {
     private final LongFunction<OptionalLong> endBefore;
     private long next;
 
-    /** Of the last entry that was examined; empty if there is none yet. */
-    private OptionalLong epoch = OptionalLong.empty();
+    /** An entry that was examined; a log with another one at its offset has replaced the client's log. */
+    private Optional<Examined> examined = Optional.empty();
+
+    private record Examined(long offset, long epoch) {}
 
     /**
      * @param endBefore as for {@link LogCursor}
@@ -54,17 +56,6 @@ final class StreamCursor implements EventCursor {
 
     @Override
     public Optional<String> next() {
-        OptionalLong now = next > log.start() ? log.epochAt(next - 1) : OptionalLong.empty();
-        if (epoch.isPresent() && now.isPresent() && !now.equals(epoch)) {
-            epoch = OptionalLong.empty(); // committed entries never change: this is another log
-            next = log.start();
-            return Optional.of(EventCursor.cut(next));
-        }
-        OptionalLong end = endBefore.apply(next);
-        if (end.isPresent()) {
-            next = end.getAsLong();
-            return Optional.of(EventCursor.cut(next));
-        }
         NamedStreams.Page page;
         try {
             page = streams.read(name, next, PAGE_ENTRIES, PAGE_BYTES);
@@ -72,13 +63,37 @@ final class StreamCursor implements EventCursor {
             next = e.start();
             return Optional.of(EventCursor.trimmed(next));
         }
+        Optional<Examined> last = last(page);
+        OptionalLong end =
+                isReplaced() ? OptionalLong.of(log.start()) : endBefore.apply(next); // after reading the page
+        if (end.isPresent()) {
+            examined = Optional.empty();
+            next = end.getAsLong();
+            return Optional.of(EventCursor.cut(next));
+        }
         next = page.next();
-        epoch = log.epochAt(next - 1);
+        examined = last.isPresent() ? last : examined;
         StringBuilder events = new StringBuilder();
         for (Entry entry : page.entries()) {
             events.append(EventCursor.event("entry", entry.offset(), EntryJson.of(entry)));
         }
         return events.isEmpty() ? Optional.empty() : Optional.of(events.toString());
+    }
+
+    /** The last entry of a page, or the last one that it skips; empty if the log does not have that entry now. */
+    private Optional<Examined> last(NamedStreams.Page page) {
+        if (!page.entries().isEmpty()) {
+            Entry last = page.entries().get(page.entries().size() - 1);
+            return Optional.of(new Examined(last.offset(), last.epoch()));
+        }
+        OptionalLong epoch = log.epochAt(page.next() - 1);
+        return epoch.isPresent() ? Optional.of(new Examined(page.next() - 1, epoch.getAsLong())) : Optional.empty();
+    }
+
+    /** Committed entries never change, so another epoch at the same offset shows another log. */
+    private boolean isReplaced() {
+        return examined.filter(one -> log.epochAt(one.offset()).orElse(one.epoch()) != one.epoch())
+                .isPresent();
     }
 
     @Override
@@ -88,6 +103,7 @@ final class StreamCursor implements EventCursor {
 
     @Override
     public String idle() {
-        return "id: " + (next - 1) + "\n\n";
+        // The Java client reads the id without data.
+        return "id: " + (next - 1) + "\n\n" + EventCursor.position(next);
     }
 }

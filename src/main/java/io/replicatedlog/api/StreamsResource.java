@@ -1,15 +1,10 @@
 package io.replicatedlog.api;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
-import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.ReadLevel;
@@ -115,6 +110,7 @@ public class StreamsResource {
             @Suspended AsyncResponse suspended) {
         int most = (int) Query.number("limit", limit, PAGE_ENTRIES, 1, MAX_PAGE_ENTRIES);
         threads.answer(
+                request,
                 suspended,
                 CompletableFuture.supplyAsync(
                         () -> list(prefix == null ? "" : prefix, after == null ? "" : after, most), threads));
@@ -220,19 +216,23 @@ public class StreamsResource {
             AsyncResponse suspended) {
         AppendMessages.requireStream(name);
         requireCommitted(level);
-        int most = (int) Query.number("limit", limit, PAGE_ENTRIES, 1, MAX_PAGE_ENTRIES);
+        long most = lines
+                ? Query.number("limit", limit, Long.MAX_VALUE, 1, Long.MAX_VALUE)
+                : Query.number("limit", limit, PAGE_ENTRIES, 1, MAX_PAGE_ENTRIES);
+        int inPage = (int) Math.min(most, MAX_PAGE_ENTRIES);
         long patience = parameters.waitMs(waitMs, security);
         boolean isLast = LAST.equals(from);
         LongSupplier first = parameters.from(isLast ? null : from, ReadLevel.COMMITTED);
         LongFunction<NamedStreams.Page> read =
-                offset -> isLast ? node.streams().last(name) : node.streams().read(name, offset, most, PAGE_BYTES);
+                offset -> isLast ? node.streams().last(name) : node.streams().read(name, offset, inPage, PAGE_BYTES);
         Client client = Client.of(request);
         threads.answer(
+                request,
                 suspended,
                 parameters
                         .awaitLevel(level)
                         .thenComposeAsync(now -> page(name, first.getAsLong(), read, patience, client), threads)
-                        .thenApply(page -> response(page, lines)));
+                        .thenApplyAsync(page -> lines ? lines(name, page, isLast ? 1 : most) : json(page), threads));
     }
 
     /** Reads a page; if it is empty, waits for an entry and reads again. */
@@ -248,28 +248,32 @@ public class StreamsResource {
                 .thenApplyAsync(ready -> read.apply(now.next()), threads);
     }
 
-    private Response response(NamedStreams.Page page, boolean lines) {
-        StreamingOutput output = lines
-                ? out -> {
-                    for (Entry entry : page.entries()) {
-                        out.write((EntryJson.of(entry) + '\n').getBytes(UTF_8));
-                    }
-                }
-                : out -> {
-                    JsonGenerator json = EntryJson.GENERATORS.createGenerator(out);
-                    json.writeStartObject().writeStartArray("entries");
-                    page.entries().forEach(entry -> EntryJson.write(json, entry));
-                    json.writeEnd()
-                            .write("next", page.next())
-                            .write("start", log.start())
-                            .write("committed", committed.get())
-                            .writeEnd()
-                            .flush();
-                };
-        return EntriesResource.ending(
-                Response.ok(output, lines ? JsonBody.ND_JSON : MediaType.APPLICATION_JSON)
-                        .header(EntriesResource.START, log.start()),
-                page.next());
+    /** The entries of the first page and of those that follow now, up to a number of entries. */
+    private Response lines(String name, NamedStreams.Page first, long most) {
+        long end = first.entries().isEmpty()
+                ? first.next()
+                : node.streams()
+                        .endAfter(name, first.next(), most - first.entries().size());
+        return response(out -> node.streams().readOn(name, first, end, EntryJson.lines(out)), JsonBody.ND_JSON, end);
+    }
+
+    private Response json(NamedStreams.Page page) {
+        StreamingOutput output = out -> {
+            JsonGenerator json = EntryJson.GENERATORS.createGenerator(out);
+            json.writeStartObject().writeStartArray("entries");
+            page.entries().forEach(entry -> EntryJson.write(json, entry));
+            json.writeEnd()
+                    .write("next", page.next())
+                    .write("start", log.start())
+                    .write("committed", committed.get())
+                    .writeEnd()
+                    .flush();
+        };
+        return response(output, MediaType.APPLICATION_JSON, page.next());
+    }
+
+    private Response response(StreamingOutput output, String type, long end) {
+        return EntriesResource.ending(Response.ok(output, type).header(EntriesResource.START, log.start()), end);
     }
 
     @GET
@@ -289,7 +293,7 @@ public class StreamsResource {
         ReadParameters.refuseLinearizable(level);
         requireCommitted(level);
         long first = ReadParameters.resumed(lastEventId, reconnected).orElseGet(() -> firstEvent(from));
-        events.open(request.getAsyncContext(), name, first, ReadParameters.leftMs(security));
+        events.open(request, name, first, ReadParameters.leftMs(security));
     }
 
     private long firstEvent(String from) {
@@ -299,11 +303,6 @@ public class StreamsResource {
     }
 
     private static void requireCommitted(String level) {
-        if ("local".equalsIgnoreCase(level)) {
-            throw new BadRequestProblem(
-                    ProblemType.BAD_REQUEST,
-                    "The \"level\" of a stream is \"committed\", the default, or \"linearizable\"");
-        }
-        Query.level(level);
+        ReadParameters.requireCommitted(level, "a stream is \"committed\", the default, or \"linearizable\"");
     }
 }

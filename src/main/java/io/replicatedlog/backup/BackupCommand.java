@@ -10,7 +10,9 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The command line for backups, called by scripts and images. Needs no server. */
 public final class BackupCommand {
@@ -21,22 +23,29 @@ public final class BackupCommand {
     /** Stands for standard output in place of a file name. */
     private static final String STANDARD_OUTPUT = "-";
 
+    /** Saves what one node has, without the confirmation of a majority. */
+    private static final String COMMITTED = "--level=committed";
+
     private BackupCommand() {}
 
     /**
      * Exits with 0 on success, 1 after a failure with an explanation, and 2 for invalid arguments.
      *
-     * @param arguments {@code save URL FILE}, {@code check FILE} or {@code restore FILE DIRECTORY}
+     * @param arguments {@code save [--level=committed] URL FILE}, {@code check FILE} or {@code restore FILE DIRECTORY}
      */
     public static void main(String[] arguments) {
         System.exit(run(arguments));
     }
 
-    private static int run(String[] arguments) {
+    private static int run(String[] given) {
+        boolean isConfirmed = !(List.of(given).contains(COMMITTED) && given[0].equals("save"));
+        String[] arguments = Stream.of(given)
+                .filter(one -> isConfirmed || !one.equals(COMMITTED))
+                .toArray(String[]::new);
         String command = arguments.length == 0 ? "" : arguments[0] + "/" + (arguments.length - 1);
         try {
             switch (command) {
-                case "save/2" -> save(URI.create(arguments[1]), arguments[2]);
+                case "save/2" -> save(URI.create(arguments[1]), arguments[2], isConfirmed);
                 case "check/1" -> {
                     Path file = Path.of(arguments[1]);
                     Content content = BackupFile.finished(file, records -> {});
@@ -45,7 +54,8 @@ public final class BackupCommand {
                 }
                 case "restore/2" -> restore(Path.of(arguments[1]), Path.of(arguments[2]));
                 default -> {
-                    System.err.println("Usage: save URL FILE | check FILE | restore FILE DIRECTORY");
+                    System.err.println(
+                            "Usage: save [" + COMMITTED + "] URL FILE | check FILE | restore FILE DIRECTORY");
                     return MISUSED;
                 }
             }
@@ -58,10 +68,10 @@ public final class BackupCommand {
         return FAILED;
     }
 
-    private static void save(URI node, String file) throws IOException {
+    private static void save(URI node, String file, boolean isConfirmed) throws IOException {
         Save save = new Save(
-                node,
-                Optional.ofNullable(System.getenv("TOKEN")).filter(set -> !set.isEmpty()),
+                new BackupSource(
+                        node, Optional.ofNullable(System.getenv("TOKEN")).filter(set -> !set.isEmpty()), isConfirmed),
                 ProgressLines.of("Saving"));
         if (file.equals(STANDARD_OUTPUT)) {
             try (OutputStream out = new FileOutputStream(FileDescriptor.out)) {

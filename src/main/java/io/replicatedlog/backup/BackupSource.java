@@ -18,8 +18,9 @@ import java.util.regex.Pattern;
  *
  * @param url of any node
  * @param token for clusters that require authentication
+ * @param isConfirmed whether a majority must confirm the end; otherwise the backup has what the node knows to be committed
  */
-record BackupSource(URI url, Optional<String> token) {
+record BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
 
     /** For connecting, and for each read. */
     private static final int TIMEOUT_MS = 30_000;
@@ -49,8 +50,18 @@ record BackupSource(URI url, Optional<String> token) {
      * @throws IOException if the node refuses or does not answer; the message gives the reason and the remedy
      */
     InputStream open(Optional<Content> before) throws IOException {
-        HttpURLConnection connection = get("/api/v1/backup"
-                + before.map(content -> "?from=" + content.end()).orElse(""));
+        String path = "/api/v1/backup"
+                + before.map(content -> "?from=" + content.end()).orElse("");
+        HttpURLConnection connection =
+                get(isConfirmed ? path : path + (before.isEmpty() ? "?" : "&") + "level=committed");
+        if (!isConfirmed && status(connection) == HttpURLConnection.HTTP_BAD_REQUEST) {
+            connection.disconnect();
+            connection = get(path); // an older node refuses the parameter, and has no other level
+        }
+        return body(connection, before);
+    }
+
+    private InputStream body(HttpURLConnection connection, Optional<Content> before) throws IOException {
         int status = status(connection);
         if (status != HttpURLConnection.HTTP_OK) {
             String answer = text(connection.getErrorStream());

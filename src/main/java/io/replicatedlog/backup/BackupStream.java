@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
@@ -21,14 +22,20 @@ import java.util.zip.CRC32C;
  */
 public record BackupStream(Log log, IdentityStore identity, UUID id, long from, long end) {
 
+    /** Like {@link #write(OutputStream, LongConsumer)}, without reporting the progress. */
+    public void write(OutputStream out) throws IOException {
+        write(out, next -> {});
+    }
+
     /**
      * Writes the part. After a failure the part has no end, which marks it as interrupted.
      *
+     * @param progress receives the offset below which the log's entries are no longer needed
      * @throws IOException if the receiver is gone, or the log was replaced
      * @throws io.replicatedlog.log.TrimmedException if the log was trimmed meanwhile
      * @throws io.replicatedlog.log.StorageException if the log cannot be read
      */
-    public void write(OutputStream out) throws IOException {
+    public void write(OutputStream out, LongConsumer progress) throws IOException {
         CRC32C crc = new CRC32C();
         write(new Part(id, from, log.epochBefore(from)).encode(), crc, out);
         for (long next = from; next < end; ) {
@@ -37,8 +44,9 @@ public record BackupStream(Log log, IdentityStore identity, UUID id, long from, 
             if (page.isEmpty() || !identity.load().isOf(id)) {
                 throw new IOException("Log " + id + " was replaced by another one");
             }
-            write(page.bytes(), crc, out);
             next = page.end();
+            progress.accept(next);
+            write(page.bytes(), crc, out);
         }
         out.write(Part.end(end, crc).array());
         out.flush();

@@ -5,7 +5,6 @@ import io.replicatedlog.log.Records;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -18,14 +17,10 @@ final class Save {
     private final BackupSource node;
     private final Consumer<Records> progress;
 
-    /**
-     * @param url of any node
-     * @param token for clusters that require authentication
-     * @param progress receives all records as they arrive
-     */
-    Save(URI url, Optional<String> token, Consumer<Records> progress) {
+    /** @param progress receives all records as they arrive */
+    Save(BackupSource node, Consumer<Records> progress) {
+        this.node = node;
         this.progress = progress;
-        this.node = new BackupSource(url, token);
     }
 
     /**

@@ -12,6 +12,7 @@ public final class InMemoryLog implements Log {
     static final int OVERHEAD_BYTES = 28;
 
     private final long maxBytes;
+    private final Holds holds = new Holds(this, this::freeBytes);
 
     private long start;
 
@@ -123,6 +124,15 @@ public final class InMemoryLog implements Log {
             dropped.clear();
             start = next;
         }
+    }
+
+    @Override
+    public Holds holds() {
+        return holds;
+    }
+
+    private synchronized long freeBytes() {
+        return maxBytes - usedBytes;
     }
 
     @Override

@@ -172,6 +172,9 @@ public interface Log {
      */
     void trim(long start);
 
+    /** The readers that ask for trims to be delayed. {@link #trim} itself ignores them. */
+    Holds holds();
+
     /**
      * Removes every entry, and resets the log to {@code start}; durable on return. A reader that continues at its
      * offset may find a different entry there. After a crash the log is unchanged, shorter, or empty with the old or

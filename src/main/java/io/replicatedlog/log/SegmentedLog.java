@@ -24,6 +24,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private final LogReader reader;
     private final LogWriter writer;
     private final FailureRecovery recovery;
+    private final Holds holds;
 
     /**
      * The limits of a log in files.
@@ -60,6 +61,16 @@ public final class SegmentedLog implements Log, AutoCloseable {
         SegmentWriter segments = new SegmentWriter(disk, limits.segmentBytes(), failure, files, notices::add);
         this.writer = new LogWriter(disk, locks, failure, files, segments);
         this.recovery = new FailureRecovery(disk, limits, locks, failure, files, notices::add);
+        this.holds = new Holds(this, () -> freeBytes(disk, limits));
+    }
+
+    /** The free space above the level at which appends resume; none if the disk does not answer the query. */
+    private static long freeBytes(Disk disk, Limits limits) {
+        try {
+            return disk.usableBytes() - 2 * limits.reserveBytes();
+        } catch (IOException e) {
+            return 0;
+        }
     }
 
     private void load(LogLocks locks) throws IOException {
@@ -159,6 +170,11 @@ public final class SegmentedLog implements Log, AutoCloseable {
     @Override
     public void trim(long start) {
         writer.trim(start);
+    }
+
+    @Override
+    public Holds holds() {
+        return holds;
     }
 
     @Override

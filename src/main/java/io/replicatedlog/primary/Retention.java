@@ -16,7 +16,7 @@ import java.util.logging.Logger;
 
 /**
  * Trims the primary's log to its configured size and age: removes the oldest entries while the log is too large or they
- * have {@linkplain ExpiredEntries expired}. Only committed entries are trimmed. Each of them is read once, page by
+ * have {@linkplain ExpiredEntries expired}. Only committed entries are trimmed, and none that a backup holds. Each of them is read once, page by
  * page.
  *
  * <p>Not thread-safe: run regularly, by one thread at a time, on primaries and secondaries.
@@ -79,10 +79,10 @@ public final class Retention {
             long before = Math.max(
                     keptBytes.isPresent() ? endOfExcess(log.sizeInBytes() - keptBytes.getAsLong()) : 0,
                     expired.isPresent() ? expired.get().end(currentEpoch.get()) : 0);
-            if (before > log.start()) {
-                primary.trim(before);
-                LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + before);
-            }
+            log.holds().trim(before, allowed -> {
+                primary.trim(allowed);
+                LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + allowed);
+            });
             failure = Optional.empty();
         } catch (AppendRefusedException | TrimmedException e) {
             LOG.log(FINE, "Retention skipped: the epoch has ended, or another trim came first", e);

@@ -48,17 +48,22 @@ public final class LogPages {
     }
 
     /**
-     * Reads entries in order. Ends early if entries that were read are truncated meanwhile: others may have replaced
-     * them, and the next ones would not follow.
+     * Reads entries in order.
      *
      * @param enoughBytes the read ends with the entry that reaches this total size of messages in UTF-8
-     * @return the offset after the last entry: {@code end}, or less if the size was reached or the log was truncated
+     * @return the offset after the last entry: {@code end}, or less if the size was reached
      * @throws TrimmedException if the next entries were trimmed meanwhile
+     * @throws EntriesReplacedException if the next entries are gone, or would not follow those that were read
      */
     public static long read(Log log, long from, long end, long enoughBytes, Reader reader) throws IOException {
-        Records page = next(log, from, end);
+        Records page = Records.empty(from);
         long bytes = 0;
-        while (!page.isEmpty()) {
+        while (page.end() < end) {
+            Records next = next(log, page.end(), end);
+            if (next.isEmpty() || !page.isEmpty() && !follows(log, page)) {
+                throw new EntriesReplacedException(page.end());
+            }
+            page = next;
             for (Entry entry : page) {
                 reader.read(entry);
                 bytes += page.messageSizeAt(entry.offset());
@@ -66,10 +71,8 @@ public final class LogPages {
                     return entry.offset() + 1;
                 }
             }
-            Records next = next(log, page.end(), end);
-            page = next.isEmpty() || follows(log, page) ? next : Records.empty(page.end());
         }
-        return page.first();
+        return page.end();
     }
 
     /**

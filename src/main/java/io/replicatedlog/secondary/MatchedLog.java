@@ -175,7 +175,7 @@ final class MatchedLog {
     void trim(long start, long end) {
         if (start > log.start() && start <= end && start <= committed.get()) {
             try {
-                log.trim(start);
+                log.holds().trim(start, log::trim);
             } catch (LogFullException e) {
                 LOG.log(Level.FINE, "Cannot trim the log; the next batch tries again", e);
             }

@@ -8,13 +8,17 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.EntriesReplacedException;
+import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.runtime.WakeableTask;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -36,6 +40,11 @@ public final class NamedStreams {
 
     /** The entries that can be read while others wait. */
     private static final int FEW_ENTRIES = 100_000;
+
+    /** The limits of the pages in which a whole stream is read. */
+    private static final int PAGE_ENTRIES = 1_000;
+
+    private static final int PAGE_BYTES = 256 * 1024;
 
     private final Log log;
     private final LongSupplier committedEnd;
@@ -147,7 +156,7 @@ public final class NamedStreams {
         for (long offset : offsets) {
             Records one = log.read(offset, 1, 1);
             if (one.isEmpty()) {
-                break; // the log was replaced
+                return new Page(entries, offset); // the log was replaced
             }
             entries.add(one.iterator().next());
             bytes += one.messageSizeAt(offset);
@@ -156,6 +165,60 @@ public final class NamedStreams {
             }
         }
         return new Page(entries, Math.max(from, end));
+    }
+
+    /**
+     * The offset after a number of entries of a stream; the end of the committed entries if the stream has fewer.
+     *
+     * @param from the first offset
+     */
+    public long endAfter(String name, long from, long count) {
+        long end = Math.max(from, index.extend());
+        if (count > end - from) {
+            return end;
+        }
+        long next = from;
+        for (long left = count; left > 0; ) {
+            long[] offsets = index.between(name, next, end, (int) Math.min(left, PAGE_ENTRIES));
+            if (offsets.length == 0) {
+                return end;
+            }
+            left -= offsets.length;
+            next = offsets[offsets.length - 1] + 1;
+        }
+        return next;
+    }
+
+    /**
+     * Reads the entries of a page, and then all further ones of its stream, with one page in memory at a time.
+     *
+     * @param first has entries, unless it reaches {@code end}
+     * @param end the offset at which to stop
+     * @throws TrimmedException if the next entries were trimmed meanwhile
+     * @throws EntriesReplacedException if the log was replaced meanwhile
+     */
+    public void readOn(String name, Page first, long end, LogPages.Reader reader) throws IOException {
+        Page page = first;
+        while (true) {
+            for (Entry entry : page.entries()) {
+                if (entry.offset() < end) {
+                    reader.read(entry);
+                }
+            }
+            if (page.next() >= end) {
+                return;
+            }
+            Page next = read(name, page.next(), PAGE_ENTRIES, PAGE_BYTES);
+            if (page.entries().isEmpty() || isReplaced(page.entries().get(0))) {
+                throw new EntriesReplacedException(page.next());
+            }
+            page = next;
+        }
+    }
+
+    /** Committed entries never change, so only another log can lack this entry above its start. */
+    private boolean isReplaced(Entry entry) {
+        return !log.epochAt(entry.offset()).equals(OptionalLong.of(entry.epoch())) && entry.offset() >= log.start();
     }
 
     /** The newest entry of a stream, or none, as a page. */
@@ -240,15 +303,20 @@ public final class NamedStreams {
         return size;
     }
 
-    /** Ends every wait, now and from now on, because the node is stopping, and closes the files. */
+    /** Ends every wait, and closes the files. */
     public void close() {
+        endWaits();
+        index.close();
+    }
+
+    /** Ends every wait, now and from now on, because the node is stopping. */
+    public void endWaits() {
         List<Waiter> all = new ArrayList<>();
         synchronized (this) {
             isClosed = true;
             waiting.values().forEach(all::addAll);
         }
         all.forEach(waiter -> waiter.future().complete(null));
-        index.close();
     }
 
     // --- for the primary

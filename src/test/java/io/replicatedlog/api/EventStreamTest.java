@@ -24,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EventStreamTest {
 
     private static final long HOUR_MS = 3_600_000;
-    private static final String HELLO = "retry: 1000\n: end ";
 
     private final Log log = new InMemoryLog(1_000_000);
     private final WaitingReaders readers = new WaitingReaders(10, level -> log.end(), Runnable::run);
@@ -41,7 +40,7 @@ class EventStreamTest {
     void shouldSendTheEndOfAnEmptyLogAtOnce() {
         open(0, HOUR_MS, client);
 
-        assertThat(received()).isEqualTo(HELLO + "0\n\n");
+        assertThat(received()).isEqualTo(hello(0, 0));
         assertThat(ends).hasValue(0);
     }
 
@@ -51,7 +50,7 @@ class EventStreamTest {
         open(1, HOUR_MS, client);
         append("c");
 
-        assertThat(received()).isEqualTo(HELLO + "2\n\n" + entry(1, "b") + entry(2, "c"));
+        assertThat(received()).isEqualTo(hello(2, 1) + entry(1, "b") + entry(2, "c"));
     }
 
     @Test
@@ -62,7 +61,7 @@ class EventStreamTest {
         open(1_000, HOUR_MS, client);
         append("c");
 
-        assertThat(received()).isEqualTo(HELLO + "2\n\nevent: cut\nid: 1\ndata: {\"end\":2}\n\n" + entry(2, "c"));
+        assertThat(received()).isEqualTo(hello(2, 1_000) + "event: cut\nid: 1\ndata: {\"end\":2}\n\n" + entry(2, "c"));
     }
 
     @Test
@@ -73,7 +72,7 @@ class EventStreamTest {
         append("b");
         append("c");
 
-        assertThat(received()).isEqualTo(HELLO + "1\n\n" + entry(2, "c"));
+        assertThat(received()).isEqualTo(hello(1, 2) + entry(2, "c"));
     }
 
     @Test
@@ -160,6 +159,11 @@ class EventStreamTest {
 
     private String received() {
         return client.toString(UTF_8);
+    }
+
+    private static String hello(long end, long next) {
+        return "retry: 1000\n: end " + end + "\n\nevent: position\nid: " + (next - 1) + "\ndata: {\"next\":" + next
+                + "}\n\n";
     }
 
     private static String entry(long offset, String message) {

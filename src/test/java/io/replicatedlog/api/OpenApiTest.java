@@ -25,16 +25,14 @@ import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.system.fixture.ApiDescription;
 import jakarta.json.Json;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.StringReader;
-import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.net.URI;
 import java.util.ArrayList;
@@ -50,12 +48,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.yaml.snakeyaml.Yaml;
 
 /** Compares {@code META-INF/openapi.yaml} with the resources. */
 class OpenApiTest {
 
-    private static final JsonObject API = read();
+    private static final JsonObject API = ApiDescription.DOCUMENT;
 
     /** The problems that no operation describes: those of a path, of the platform, and of binary formats. */
     private static final Set<ProblemType> OF_NO_OPERATION =
@@ -81,15 +78,6 @@ class OpenApiTest {
 
     private static List<Operation> operations() {
         return OPERATIONS;
-    }
-
-    private static JsonObject read() {
-        try (InputStream yaml = OpenApiTest.class.getResourceAsStream("/META-INF/openapi.yaml")) {
-            Map<String, Object> document = new Yaml().load(yaml);
-            return Json.createObjectBuilder(document).build();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Test

@@ -68,6 +68,18 @@ class SaveTest {
     }
 
     @Test
+    void shouldSaveTheCommittedEntriesOfANodeThatKnowsNoLevels() throws IOException {
+        Save save = new Save(new BackupSource(node(), Optional.empty(), false), records -> {});
+        append("a", "b");
+        save.to(file);
+        append("c");
+
+        assertThat(save.to(file).end()).isEqualTo(3);
+        assertThat(requests)
+                .containsExactly("level=committed null", "null null", "from=2&level=committed null", "from=2 null");
+    }
+
+    @Test
     void shouldSaveTheLogAndLaterTheNewEntries() throws IOException {
         append("a", "b");
         assertThat(save().end()).isEqualTo(2);
@@ -164,7 +176,7 @@ class SaveTest {
         maxBytes = 160; // the header of a part and three records
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-        new Save(node(), Optional.of("secret"), records -> {}).to(out);
+        new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(out);
 
         Files.write(file, out.toByteArray());
         assertThat(BackupFile.finished(file, records -> {}))
@@ -184,7 +196,7 @@ class SaveTest {
             }
         };
 
-        new Save(node(), Optional.of("secret"), records -> {}).to(out);
+        new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(out);
 
         assertThat(flushedAt).containsExactly(out.size() - Part.END_BYTES, out.size());
     }
@@ -254,7 +266,7 @@ class SaveTest {
     }
 
     private BackupFile.Content save() throws IOException {
-        return new Save(node(), Optional.of("secret"), records -> {}).to(file);
+        return new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(file);
     }
 
     private URI node() {
@@ -275,6 +287,10 @@ class SaveTest {
     private void answer(HttpExchange exchange) throws IOException {
         String query = exchange.getRequestURI().getQuery();
         requests.add(query + " " + exchange.getRequestHeaders().getFirst("Authorization"));
+        if (query != null && query.contains("level")) { // as the nodes of earlier releases
+            send(exchange, 400, "{\"detail\":\"Unknown parameter\"}");
+            return;
+        }
         long from = query == null ? log.start() : Long.parseLong(query.replace("from=", ""));
         if (from < log.start()) {
             send(exchange, 410, "{\"detail\":\"Offset " + from + " has been trimmed\",\"start\":" + log.start() + "}");

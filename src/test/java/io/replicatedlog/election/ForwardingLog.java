@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.log.Holds;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import java.util.List;
@@ -82,6 +83,11 @@ class ForwardingLog implements Log {
     @Override
     public void trim(long start) {
         log.trim(start);
+    }
+
+    @Override
+    public Holds holds() {
+        return log.holds();
     }
 
     @Override

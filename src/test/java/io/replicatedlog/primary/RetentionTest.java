@@ -4,13 +4,16 @@ import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static java.util.logging.Level.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.log.Holds.Hold;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.storage.Note;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** A primary with two secondaries and a limited log. */
@@ -56,6 +59,43 @@ class RetentionTest {
         assertThat(node.log.start()).as("the minimum that is kept").isEqualTo(2);
         keeps(OptionalLong.of(one), NONE).run();
         assertThat(node.log.start()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldTrimHeldEntriesOnceTheyAreReleasedOrTheHoldHasExpired() {
+        List.of("a", "b", "c").forEach(this::append);
+        Retention retention = keeps(OptionalLong.of(0), NONE);
+        AtomicBoolean isExpired = new AtomicBoolean();
+        Hold slow = node.log.holds().take(() -> false);
+        node.log.holds().take(isExpired::get).advance(2);
+
+        retention.run();
+        assertThat(node.log.start()).isZero();
+        slow.advance(1);
+        retention.run();
+        assertThat(node.log.start()).isEqualTo(1);
+        slow.close();
+        retention.run();
+        assertThat(node.log.start()).isEqualTo(2);
+        isExpired.set(true);
+        retention.run();
+        assertThat(node.log.start()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldTrimHeldEntriesBeforeTheSpaceRunsOut() {
+        Retention retention = keeps(OptionalLong.of(100_000), NONE);
+        node.log.holds().take(() -> false);
+        for (int i = 0; i < 89; i++) {
+            append("m".repeat(10_000));
+            retention.run();
+        }
+        assertThat(node.log.start()).isZero();
+
+        append("m".repeat(20_000));
+        retention.run();
+
+        assertThat(node.log.sizeInBytes()).isLessThan(120_000);
     }
 
     @Test

@@ -17,32 +17,34 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class LogPagesTest {
 
-    /**
-     * The log is replaced while the first page of 1,000 entries is read.
-     *
-     * @param common the end of the entries that are not replaced
-     * @param ofFirstEpoch the number of entries that are read from before the replacement
-     */
+    /** @param refilled the number of new entries after a truncation during the first page of 1,000 entries */
     @ParameterizedTest
-    @CsvSource({"400, 1000, 1000", "1500, 3000, 1500"})
-    void shouldContinueOnlyIfTheEntriesThatItHasReadWereNotReplaced(long common, int end, int ofFirstEpoch)
-            throws IOException {
+    @CsvSource({"400, 2600", "400, 0", "1000, 0", "1500, 100"})
+    void shouldFailIfEntriesThatItHasReadOrMustReadAreGone(long common, int refilled) {
+        assertThatThrownBy(() -> readWhileTruncated(common, refilled)).isInstanceOf(EntriesReplacedException.class);
+    }
+
+    @Test
+    void shouldContinueIfOnlyLaterEntriesWereReplaced() throws IOException {
+        List<Long> epochs = readWhileTruncated(1_500, 1_500);
+
+        assertThat(epochs).hasSize(3_000);
+        assertThat(epochs.subList(0, 1_500)).containsOnly(1L);
+        assertThat(epochs.subList(1_500, 3_000)).containsOnly(2L);
+    }
+
+    private static List<Long> readWhileTruncated(long common, int refilled) throws IOException {
         Log log = new InMemoryLog(10_000_000);
         append(log, 1, 3_000);
         List<Long> epochs = new ArrayList<>();
-
-        long next = LogPages.read(log, 0, 3_000, entry -> {
+        LogPages.read(log, 0, 3_000, entry -> {
             epochs.add(entry.epoch());
             if (entry.offset() == 500) {
                 log.truncate(common);
-                append(log, 2, (int) (3_000 - common));
+                append(log, 2, refilled);
             }
         });
-
-        assertThat(next).isEqualTo(end);
-        assertThat(epochs).hasSize(end);
-        assertThat(epochs.subList(0, ofFirstEpoch)).containsOnly(1L);
-        assertThat(epochs.subList(ofFirstEpoch, end)).allMatch(epoch -> epoch == 2);
+        return epochs;
     }
 
     /** The reader would mistake the received part for the whole. */

@@ -1,5 +1,6 @@
 package io.replicatedlog.simulation;
 
+import io.replicatedlog.log.Holds;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import java.util.List;
@@ -100,6 +101,11 @@ final class InterruptedLog implements Log {
     @Override
     public void trim(long start) {
         log().trim(start);
+    }
+
+    @Override
+    public Holds holds() {
+        return log.holds();
     }
 
     @Override

@@ -71,6 +71,7 @@ class ClusterScriptIT {
         });
         String backup = elsewhere.resolve("log.backup").toString();
         assertThat(run("backup", backup).output()).contains("holds the entries from offset 0 to before 1 of log ");
+        assertThat(run("backup", "--level=committed", backup).output()).contains("to before 1 of log ");
 
         assertThat(run("down").status()).isZero();
         assertThat(log.isReady()).isFalse();

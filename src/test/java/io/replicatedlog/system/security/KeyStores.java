@@ -10,16 +10,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A certificate authority and key stores with its certificates, made with the JDK's keytool. */
-final class KeyStores {
+public final class KeyStores {
 
-    static final String PASSWORD = "changeit";
+    public static final String PASSWORD = "changeit";
 
     private static final String KEYTOOL =
             Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
 
     private final Path directory;
 
-    KeyStores(Path directory) {
+    public KeyStores(Path directory) {
         this.directory = directory;
         try {
             Files.createDirectories(directory);
@@ -35,17 +35,17 @@ final class KeyStores {
     }
 
     /** The trust store with the certificate of the authority. */
-    Path trust() {
+    public Path trust() {
         return directory.resolve("trust.p12");
     }
 
     /** The directory of the stores. */
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Creates a key, and a certificate for it with these names, as in {@code dns:localhost}. */
-    Path node(String name, String names) {
+    public Path node(String name, String names) {
         try {
             Files.deleteIfExists(directory.resolve(name + ".p12"));
         } catch (IOException e) {

@@ -1,0 +1,114 @@
+package io.replicatedlog.http;
+
+import static java.util.logging.Level.FINE;
+import static java.util.logging.Level.WARNING;
+
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletRequestWrapper;
+import jakarta.servlet.http.HttpServletRequest;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.Socket;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+
+/**
+ * The transfer of an answer whose length is not known in advance. After the status has been sent, only a broken connection can report a
+ * failure to the client.
+ *
+ * <p>The Servlet API cannot break a connection, and Open Liberty ends an answer regularly after an exception. So this class calls Liberty's
+ * own objects, by reflection, because an application cannot load their classes.
+ *
+ * <table>
+ *   <caption>How a client sees the failure, with and without TLS</caption>
+ *   <tr><td>HTTP/2<td>the stream is reset; other streams of the connection continue
+ *   <tr><td>HTTP/1.1<td>the connection closes before the last chunk
+ *   <tr><td>HTTP/1.0<td>the connection is reset, because a close is the regular end of an answer
+ * </table>
+ *
+ * <p>Not thread-safe. Valid until the request is complete.
+ */
+public final class Transfer {
+
+    private static final Logger LOG = Logger.getLogger(Transfer.class.getName());
+
+    private final ServletRequest request;
+    private final String protocol;
+
+    private Transfer(ServletRequest request) {
+        this.request = request;
+        this.protocol = request.getProtocol();
+    }
+
+    /** The transfer of the answer to a suspended request. Must be called on the request's own thread. */
+    public static Transfer of(HttpServletRequest suspended) {
+        ServletRequest request = suspended.getAsyncContext().getRequest();
+        while (request instanceof ServletRequestWrapper wrapper) {
+            request = wrapper.getRequest();
+        }
+        return new Transfer(request);
+    }
+
+    /** Call it before the first byte. Until {@link #finish}, even the end of the process is a failure for the client. */
+    public void begin() {
+        resetOnClose(true);
+    }
+
+    /** Call it after the last byte of a complete answer. */
+    public void finish() {
+        resetOnClose(false);
+    }
+
+    /** Ends the transfer so that the client sees a failure. The caller must still complete the request. */
+    public void abort() {
+        attempt(() -> {
+            if (protocol.startsWith("HTTP/2")) {
+                Object connection = call(call(request, "getIRequest"), "getHttpInboundConnection");
+                Object stream = call(connection, "getHttpInboundLink");
+                call(stream, "close", call(connection, "getVC"), new IOException("The answer is incomplete"));
+            } else {
+                socket().close();
+            }
+        });
+    }
+
+    private void resetOnClose(boolean resets) {
+        if (protocol.equals("HTTP/1.0")) {
+            attempt(() -> socket().setSoLinger(resets, 0));
+        }
+    }
+
+    private Socket socket() throws ReflectiveOperationException, IOException {
+        return (Socket) call(call(request, "getIRequest"), "getRequestSocket");
+    }
+
+    private static Object call(Object target, String name, Object... arguments)
+            throws ReflectiveOperationException, IOException {
+        if (target == null) {
+            throw new IOException("The platform has released the connection");
+        }
+        Method method = Stream.of(target.getClass().getMethods())
+                .filter(one -> one.getName().equals(name) && one.getParameterCount() == arguments.length)
+                .findFirst()
+                .orElseThrow(() -> new NoSuchMethodException(target.getClass().getName() + "." + name));
+        return method.invoke(target, arguments);
+    }
+
+    private interface Step {
+        void run() throws ReflectiveOperationException, IOException;
+    }
+
+    private static void attempt(Step step) {
+        try {
+            step.run();
+        } catch (IOException | InvocationTargetException e) {
+            LOG.log(FINE, "The connection is already closed", e);
+        } catch (ReflectiveOperationException e) {
+            LOG.log(
+                    WARNING,
+                    "This version of Open Liberty cannot break connections: an incomplete answer may look complete",
+                    e);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+package io.replicatedlog.system.promises;
+
+import static java.util.stream.Collectors.toSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.system.fixture.ApiDescription;
+import io.replicatedlog.system.fixture.Download;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.SharedCluster;
+import java.net.http.HttpRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Every condition and key against every route that appends, at the primary and at a secondary: it is checked, or refused. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class ConditionsIT extends SharedCluster.HealedBeforeEach {
+
+    private static final String JSON = "application/json";
+    private static final String LINES = "application/x-ndjson";
+
+    private record Route(String path, String type) {}
+
+    private static final List<Route> ROUTES = List.of(
+            new Route("/api/v1/append", JSON),
+            new Route("/api/v1/append", LINES),
+            new Route("/api/v1/streams/{name}", JSON),
+            new Route("/api/v1/streams/{name}", LINES));
+
+    /** Changes that append nothing, and so accept no condition. */
+    private static final Set<String> OTHER_CHANGES =
+            Set.of("/api/v1/trim", "/api/v1/cluster/primary", "/api/v1/cluster/nodes");
+
+    /** Members of an append's body that are not conditions. */
+    private static final Set<String> OTHER_MEMBERS =
+            Set.of("message", "messages", "entries", "stream", "w", "timeoutMs");
+
+    /**
+     * Headers (separated by {@code &}) or a member of the body, and the status on each of the routes. The stream S has one entry, whose
+     * key is K and which ends the log at END. An append is stored exactly if its status is 200.
+     */
+    private static final List<Row> TABLE = """
+            If-Match: "END"                                | 200 200 200 200
+            If-Match: "0"                                  | 412 412 412 412
+            If-Match: "0" & If-Match: "END"                | 200 200 200 200
+            If-Match: "999999"                             | 412 412 412 412
+            If-Match: "x"                                  | 412 412 400 400
+            If-Match: *                                    | 200 200 400 400
+            If-Match;                                      | 400 400 400 400
+            If-None-Match: *                               | 400 400 412 412
+            If-None-Match: "END"                           | 400 400 400 400
+            If-None-Match: * & If-Match: "END"             | 400 400 400 400
+            If-None-Match;                                 | 400 400 400 400
+            If-Unmodified-Since: Thu, 01 Jan 2015 00:00:00 GMT | 400 400 400 400
+            Idempotency-Key: K                             | 422 422 422 422
+            Idempotency-Key: a & Idempotency-Key: b        | 400 400 400 400
+            Idempotency-Key;                               | 400 400 400 400
+            Idempotency-Since: 0                           | 400 400 400 400
+            Idempotency-Since: x & Idempotency-Key: a      | 400 400 400 400
+            "expect":{"S":END}                             | 200 400 400 400
+            "expect":{"S":0}                               | 412 400 400 400
+            "expect":{"S":null}                            | 412 400 400 400
+            "expect":{"S":null} & If-Match: "END"          | 412 400 400 400
+            "expect":{"S":END} & If-Match: "0"             | 412 400 400 400
+            "idempotencyKey":"K"                           | 400 400 400 400
+            """.lines().map(Row::of).toList();
+
+    private record Row(List<String> parts, List<Integer> statuses) {
+
+        static Row of(String line) {
+            String[] columns = line.split(" +\\| ");
+            return new Row(
+                    List.of(columns[0].split(" & ")),
+                    Stream.of(columns[1].split(" ")).map(Integer::valueOf).toList());
+        }
+    }
+
+    @Test
+    void shouldHaveEveryRouteHeaderAndMemberInTheTable() {
+        List<ApiDescription.Operation> appends = ApiDescription.operations()
+                .filter(one -> !Set.of("GET", "HEAD").contains(one.method()) && !OTHER_CHANGES.contains(one.path()))
+                .toList();
+        Set<String> names = TABLE.stream()
+                .flatMap(row -> row.parts().stream())
+                .map(part -> part.split("[:;]")[0].replace("\"", ""))
+                .collect(toSet());
+
+        assertThat(appends.stream()
+                        .flatMap(one -> one.consumes().keySet().stream().map(type -> new Route(one.path(), type))))
+                .containsExactlyInAnyOrderElementsOf(ROUTES);
+        assertThat(appends).allSatisfy(one -> assertThat(names).containsAll(one.requestHeaders()));
+        assertThat(ApiDescription.DOCUMENT
+                        .getValue("/components/schemas/Append/properties")
+                        .asJsonObject()
+                        .keySet())
+                .filteredOn(member -> !OTHER_MEMBERS.contains(member))
+                .isNotEmpty()
+                .isSubsetOf(names);
+    }
+
+    @Test
+    void shouldCheckOrRefuseEveryCondition() {
+        SoftAssertions softly = new SoftAssertions();
+        for (LibertyNode node : List.of(cluster.primary(), cluster.secondary(1))) {
+            for (Row row : TABLE) {
+                for (Route route : ROUTES) {
+                    String stream = UUID.randomUUID().toString();
+                    long end = 1
+                            + primary.send(primary.request("/api/v1/streams/" + stream)
+                                            .headers("Content-Type", JSON, "Idempotency-Key", stream)
+                                            .POST(HttpRequest.BodyPublishers.ofString("{\"message\":\"first\"}"))
+                                            .build())
+                                    .offset();
+                    int expected = row.statuses().get(ROUTES.indexOf(route));
+
+                    softly.assertThat(append(node, route, row, stream, end))
+                            .as("%s to %s at %s", row.parts(), route, node.name())
+                            .isEqualTo(expected);
+                    softly.assertThat(primary.end() - end)
+                            .as("entries of %s to %s at %s", row.parts(), route, node.name())
+                            .isEqualTo(expected == 200 ? 1 : 0);
+                }
+            }
+        }
+        softly.assertAll();
+    }
+
+    @Test
+    void shouldRefuseConditionsOfOtherChanges() {
+        ApiDescription.operations()
+                .filter(one -> OTHER_CHANGES.contains(one.path()))
+                .forEach(one -> assertThat(Download.curl(List.of(
+                                        "-X",
+                                        one.method(),
+                                        "-HIf-Match: \"0\"",
+                                        "--json",
+                                        "{}",
+                                        cluster.secondary(1).url() + one.path()))
+                                .finish()
+                                .output())
+                        .as("%s %s", one.method(), one.path())
+                        .contains("invalid-condition"));
+    }
+
+    @Test
+    void shouldRefuseMatrixParametersInEveryPath() {
+        long end = primary.end();
+        SoftAssertions softly = new SoftAssertions();
+        ApiDescription.operations().filter(one -> !one.method().equals("HEAD")).forEach(one -> {
+            String path = one.path().replaceAll("\\{\\w+}", "0");
+            for (String changed :
+                    List.of(path + ";b", path + ";", path.replace("/v1", "/v1;w=3"), path.replace("/api", "/api;b"))) {
+                String answer = Download.curl(List.of(
+                                "-X",
+                                one.method(),
+                                "--json",
+                                one.method().equals("POST") ? "{\"message\":\"x\"}" : "",
+                                cluster.secondary(1).url() + changed))
+                        .finish()
+                        .output();
+                softly.assertThat(answer)
+                        .as("%s %s", one.method(), changed)
+                        .containsAnyOf("matrix parameters", "No such path");
+            }
+        });
+        softly.assertAll();
+        assertThat(primary.end()).isEqualTo(end);
+    }
+
+    private static int append(LibertyNode node, Route route, Row row, String stream, long end) {
+        List<String> arguments =
+                new ArrayList<>(List.of("-o", "/dev/null", "-w", "%{http_code}", "-HContent-Type: " + route.type()));
+        StringBuilder body = new StringBuilder("{\"message\":\"second\",\"stream\":\"" + stream + "\"");
+        for (String part : row.parts()) {
+            String filled = part.replace("END", Long.toString(end)).replaceAll("\\b[SK]\\b", stream);
+            if (part.startsWith("\"")) {
+                body.append(',').append(filled);
+            } else {
+                arguments.add("-H" + filled);
+            }
+        }
+        arguments.addAll(
+                List.of("--data-binary", body + "}", node.url() + route.path().replace("{name}", stream)));
+        return Integer.parseInt(Download.curl(arguments).finish().output());
+    }
+}
