@@ -40,6 +40,7 @@ class TlsIT {
     private static final int IMPOSTOR_PORT = 18_445;
 
     private static final Path FILES = Path.of("target", "system-tests").toAbsolutePath();
+    private static final String SECRET = "a-secret-of-the-cluster";
     private static final String HERE = "dns:localhost,ip:127.0.0.1";
 
     private static KeyStores stores;
@@ -142,7 +143,7 @@ class TlsIT {
     /** Other nodes keep their connections for ever, and would not notice the end of the certificate by themselves. */
     @Test
     void shouldFailTheProbeOfOtherNodesWithAnExpiredCertificate() throws Exception {
-        Callable<String> probe = () -> impostor.client().post("/api/v1/internal/question", "{}").problem();
+        Callable<String> probe = () -> impostor.client().with(SECRET).post("/api/v1/internal/question", "{}").problem();
         assertThat(probe.call()).isEqualTo("bad-request");
 
         KeyStores.replace(stores.directory().resolve("impostor.p12"), stores.expired());
@@ -209,7 +210,7 @@ class TlsIT {
                 "TLS_KEY_STORE_PASSWORD",
                 KeyStores.PASSWORD,
                 "REPLICATEDLOG_CLUSTER_SECRET",
-                "a-secret-of-the-cluster");
+                SECRET);
         return LibertyCluster.node("tls", name, LibertyCluster.with(tls, environment));
     }
 
