@@ -1,10 +1,5 @@
 package io.replicatedlog;
 
-import org.eclipse.microprofile.config.Config;
-import java.time.Instant;
-import io.replicatedlog.runtime.Settings;
-import io.replicatedlog.protocol.TlsStores;
-import io.replicatedlog.protocol.CertificateWatch;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.election.ElectionMeters;
@@ -19,9 +14,11 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.ReplicationMeters;
 import io.replicatedlog.primary.SecondaryReplicator;
+import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PeerConnections;
+import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
@@ -33,6 +30,7 @@ import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfig.Failover;
 import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.Settings;
 import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.DataDirectory;
@@ -48,6 +46,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,6 +56,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import org.eclipse.microprofile.config.Config;
 
 /**
  * Owns the {@link ReplicatedLogNode} of this server: gives it the server's threads and MicroProfile REST clients, and lets other beans
@@ -348,7 +348,8 @@ public class ReplicationBean {
     @Produces
     @Singleton
     CertificateWatch certificate(Config settings) {
-        CertificateWatch watch = new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnd, Instant::now);
+        CertificateWatch watch =
+                new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnd, Instant::now);
         if (config.access().tls()) {
             watch.check();
             threads.every(CertificateWatch.PERIOD_MS, watch::check);

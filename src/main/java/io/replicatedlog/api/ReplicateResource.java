@@ -1,6 +1,5 @@
 package io.replicatedlog.api;
 
-import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.http.BadRequestProblem;
@@ -11,6 +10,7 @@ import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.WireJson;

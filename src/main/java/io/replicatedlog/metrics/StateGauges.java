@@ -1,6 +1,5 @@
 package io.replicatedlog.metrics;
 
-import io.replicatedlog.protocol.CertificateWatch;
 import static io.replicatedlog.primary.ReplicationMeters.described;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 
@@ -12,16 +11,15 @@ import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.Replication.SecondaryStatus;
+import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
-import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.runtime.Settings;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.NamedStreams;
@@ -30,13 +28,11 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 

@@ -1,6 +1,5 @@
 package io.replicatedlog.system.security;
 
-import java.util.concurrent.Callable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,6 +20,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
@@ -143,7 +143,10 @@ class TlsIT {
     /** Other nodes keep their connections for ever, and would not notice the end of the certificate by themselves. */
     @Test
     void shouldFailTheProbeOfOtherNodesWithAnExpiredCertificate() throws Exception {
-        Callable<String> probe = () -> impostor.client().with(SECRET).post("/api/v1/internal/question", "{}").problem();
+        Callable<String> probe = () -> impostor.client()
+                .with(SECRET)
+                .post("/api/v1/internal/question", "{}")
+                .problem();
         assertThat(probe.call()).isEqualTo("bad-request");
 
         KeyStores.replace(stores.directory().resolve("impostor.p12"), stores.expired());
