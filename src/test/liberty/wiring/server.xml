@@ -27,6 +27,6 @@
   <variable name="SECONDARY_URLS" value="http://127.0.0.1:1"/>
   <variable name="replicatedlog.storage" value="memory"/>
   <variable name="replicatedlog.recovery-answers" value="0"/>
-  <variable name="HEALTHCHECK_PERIOD_MILLISECOND" value="2000"/>
+  <variable name="HEALTHCHECK_PERIOD_MILLISECOND" value="4500"/>
   <variable name="replicatedlog.warm-up" value="off"/>
 </server>

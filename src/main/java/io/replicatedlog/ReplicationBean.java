@@ -349,7 +349,7 @@ public class ReplicationBean {
     @Singleton
     CertificateWatch certificate(Config settings) {
         CertificateWatch watch =
-                new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnd, Instant::now);
+                new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnds, Instant::now);
         if (config.access().tls()) {
             watch.check();
             threads.every(CertificateWatch.PERIOD_MS, watch::check);

@@ -45,7 +45,7 @@ public final class BackupCommand {
         String command = arguments.length == 0 ? "" : arguments[0] + "/" + (arguments.length - 1);
         try {
             switch (command) {
-                case "save/2" -> save(URI.create(arguments[1]), arguments[2], isConfirmed);
+                case "save/2" -> save(BackupSource.of(arguments[1], System.getenv("TOKEN"), isConfirmed), arguments[2]);
                 case "check/1" -> {
                     Path file = Path.of(arguments[1]);
                     Content content = BackupFile.finished(file, records -> {});
@@ -68,11 +68,8 @@ public final class BackupCommand {
         return FAILED;
     }
 
-    private static void save(URI node, String file, boolean isConfirmed) throws IOException {
-        Save save = new Save(
-                new BackupSource(
-                        node, Optional.ofNullable(System.getenv("TOKEN")).filter(set -> !set.isEmpty()), isConfirmed),
-                ProgressLines.of("Saving"));
+    private static void save(BackupSource node, String file) throws IOException {
+        Save save = new Save(node, ProgressLines.of("Saving"));
         if (file.equals(STANDARD_OUTPUT)) {
             try (OutputStream out = new FileOutputStream(FileDescriptor.out)) {
                 System.err.println(holds("The backup", save.to(out)));

@@ -28,6 +28,25 @@ record BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
     private static final int MAX_ANSWER_BYTES = 1024 * 1024;
 
     /**
+     * Checks what an operator has typed. No message repeats a token or a password.
+     *
+     * @param token {@code null} or blank for none
+     * @throws IllegalArgumentException if the URL or the token is invalid
+     */
+    static BackupSource of(String url, String token, boolean isConfirmed) {
+        if (url.contains("@")) {
+            throw new IllegalArgumentException("The URL must have no user name and password; put a token into TOKEN");
+        }
+        Optional<String> sent = Optional.ofNullable(token)
+                .map(text -> text.replace("\uFEFF", "").strip())
+                .filter(text -> !text.isEmpty());
+        if (sent.filter(text -> !text.matches("\\p{Graph}+")).isPresent()) {
+            throw new IllegalArgumentException("TOKEN contains a space, a line break or a character outside of ASCII");
+        }
+        return new BackupSource(URI.create(url), sent, isConfirmed);
+    }
+
+    /**
      * The id of the node's present log; empty if the node does not report one.
      *
      * @throws IOException if the node does not answer

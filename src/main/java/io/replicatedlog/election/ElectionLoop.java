@@ -162,6 +162,16 @@ final class ElectionLoop {
         }
     }
 
+    /**
+     * Asks the other members for pre-votes, only to learn from their refusals: that there is a primary, or that this node
+     * was removed. For a node that starts no elections.
+     */
+    void askMembers() {
+        LogPosition own = parts.replica().position();
+        voters().ifPresent(voters -> new PreVote(voters, own, members.preVoteRequest(own))
+                .requestVotes(parts.peers(), environment.executor(), this::refused, () -> {}));
+    }
+
     /** The voters; empty while the members are unknown, or this node is not one of them. */
     private Optional<Voters> voters() {
         return members.members()

@@ -205,6 +205,11 @@ public final class Leadership implements Replica.Listener {
         return members.preVoteRequest(parts.replica().position());
     }
 
+    /** As {@link ElectionLoop#askMembers}. */
+    void askMembers() {
+        elections.askMembers();
+    }
+
     /** Returns whether this node is among the members of an existing log. */
     boolean isMember() {
         return members.members()

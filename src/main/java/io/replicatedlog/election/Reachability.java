@@ -95,6 +95,9 @@ public final class Reachability {
         Identity own = parts.identity().load();
         Optional<Member> primary = leadership.primary();
         if (primary.isEmpty() || own.currentEpoch().isEmpty() || own.members().isEmpty()) {
+            if (!settings.isAutomatic()) {
+                leadership.askMembers();
+            }
             return forget(); // without heartbeats, the election timer decides
         }
         if (primary.get().equals(settings.self())) {

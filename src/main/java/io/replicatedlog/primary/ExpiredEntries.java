@@ -161,7 +161,8 @@ final class ExpiredEntries {
                 wallClockMs - countedMs(epoch, wallClockMs) > toleranceMs || oldest < expiryMs - toleranceMs;
         long knownMs = clock.nowMs() - firstSeenMs(start + 1);
         boolean cameExpired = oldest < expiryMs - knownMs - TRIM_LAG_MS;
-        if ((isDoubtful || cameExpired) && !isReported) {
+        boolean isHeldBack = measured > start; // by a backup, and not by a timestamp
+        if ((isDoubtful || cameExpired && !isHeldBack) && !isReported) {
             report(oldest, wallClockMs);
         }
         isReported = isDoubtful || cameExpired;

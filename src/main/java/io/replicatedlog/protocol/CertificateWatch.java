@@ -18,38 +18,39 @@ public final class CertificateWatch {
     private static final Duration REPEAT = Duration.ofDays(1);
     private static final Logger LOG = Logger.getLogger(CertificateWatch.class.getName());
 
-    private final Supplier<Instant> stored;
+    private final Supplier<TlsStores.Ends> stored;
     private final Supplier<Instant> clock;
 
-    private volatile Instant end;
+    private volatile TlsStores.Ends ends;
     private String lastWarning = "";
     private Instant warnedAt = Instant.MIN;
 
     /** @param stored reads the end from the key store, or throws a {@link ConfigurationException} */
-    public CertificateWatch(Supplier<Instant> stored, Supplier<Instant> clock) {
+    public CertificateWatch(Supplier<TlsStores.Ends> stored, Supplier<Instant> clock) {
         this.stored = stored;
         this.clock = clock;
     }
 
     /** Negative after the end; NaN until the key store has been read. */
     public double remainingSeconds() {
-        return end == null ? Double.NaN : Duration.between(clock.get(), end).toSeconds();
+        return ends == null ? Double.NaN : Duration.between(clock.get(), ends.earliest()).toSeconds();
     }
 
-    /** Returns whether callers that open a new connection refuse this node. */
+    /** Returns whether other nodes that open a new connection refuse this node. */
     public boolean hasExpired() {
-        return remainingSeconds() < 0;
+        return ends != null && clock.get().isAfter(ends.own());
     }
 
     /** Reads the key store again. */
     public void check() {
         Instant now = clock.get();
         try {
-            end = stored.get();
+            ends = stored.get();
         } catch (ConfigurationException e) {
             warn(now, "Cannot read the key store; the next start will fail: " + e.getMessage());
             return;
         }
+        Instant end = ends.earliest();
         if (now.isAfter(end)) {
             warn(now, "The TLS certificate expired at " + end + "; callers refuse this node. Replace TLS_KEY_STORE");
         } else if (now.plus(NOTICE).isAfter(end)) {

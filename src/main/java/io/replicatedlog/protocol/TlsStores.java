@@ -1,5 +1,6 @@
 package io.replicatedlog.protocol;
 
+import java.util.stream.Stream;
 import io.replicatedlog.runtime.AccessFiles;
 import io.replicatedlog.runtime.ConfigurationException;
 import io.replicatedlog.runtime.Settings;
@@ -33,7 +34,7 @@ public final class TlsStores {
 
     /** @throws ConfigurationException unless both stores can be used */
     public void check() {
-        certificateEnd();
+        certificateEnds();
         read(TRUST, "a PKCS12 file with the certificates of authorities", store -> {
             if (store.size() == 0) {
                 throw new KeyStoreException("the file has no trusted certificate");
@@ -43,25 +44,34 @@ public final class TlsStores {
     }
 
     /**
-     * The earliest end among this node's certificate and the certificates of its chain, as the file has them now.
+     * The ends of the certificates in the key store.
      *
-     * @throws ConfigurationException if the key store cannot be used
+     * @param own of this node's certificate; the latest one if there are several
+     * @param earliest of all certificates in their chains. Java accepts an expired authority; other callers do not
      */
-    public Instant certificateEnd() {
+    public record Ends(Instant own, Instant earliest) {}
+
+    /** @throws ConfigurationException if the key store cannot be used */
+    public Ends certificateEnds() {
         return read(KEYS, "a PKCS12 file with a private key and its certificate", store -> {
-            List<Certificate> chains = new ArrayList<>();
+            List<Instant> own = new ArrayList<>();
+            List<Instant> all = new ArrayList<>();
             for (String alias : Collections.list(store.aliases())) {
                 if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
                     store.getKey(alias, password());
-                    chains.addAll(List.of(store.getCertificateChain(alias)));
+                    own.add(end(store.getCertificate(alias)));
+                    Stream.of(store.getCertificateChain(alias)).map(TlsStores::end).forEach(all::add);
                 }
             }
-            return chains.stream()
-                    .map(certificate ->
-                            ((X509Certificate) certificate).getNotAfter().toInstant())
-                    .min(Instant::compareTo)
-                    .orElseThrow(() -> new KeyStoreException("the file has no private key"));
+            if (own.isEmpty()) {
+                throw new KeyStoreException("the file has no private key");
+            }
+            return new Ends(Collections.max(own), Collections.min(all));
         });
+    }
+
+    private static Instant end(Certificate certificate) {
+        return ((X509Certificate) certificate).getNotAfter().toInstant();
     }
 
     private interface Reading<T> {

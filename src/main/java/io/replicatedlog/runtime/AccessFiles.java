@@ -1,5 +1,6 @@
 package io.replicatedlog.runtime;
 
+import java.nio.charset.StandardCharsets;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -68,8 +69,14 @@ public final class AccessFiles {
             throw new ConfigurationException(KEY, location, allowed);
         }
         try {
-            if (Files.readAllBytes(file).length == 0) {
+            String key = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
+            if (key.isEmpty()) {
                 throw new IOException("the file is empty");
+            }
+            boolean isPem = key.contains("PUBLIC KEY-----") || key.contains("CERTIFICATE-----");
+            boolean isBase64 = !key.contains("-----") && key.matches("[\\w\\s+/=-]+");
+            if (!isPem && !isBase64 && !key.contains("\"kty\"")) {
+                throw new IOException("the file has no public key as PEM or JWK");
             }
         } catch (IOException e) {
             throw unusable(KEY, file, allowed, file, e);

@@ -45,6 +45,20 @@ class MemberReadinessTest {
     }
 
     @Test
+    void shouldLearnOfItsRemovalAlthoughItStartsNoElections() {
+        SampleNode manual = new SampleNode(Configured.MANUAL).holding("a");
+        manual.storesMembers(3);
+        manual.started().leadership.reachability().start();
+        assertThat(manual.leadership.isMember()).isTrue();
+
+        manual.startsPreVote();
+        manual.second.knowsMembers(manual.stored().members().orElseThrow().left(SampleMembers.member(1)));
+
+        assertThat(manual.leadership.isMember()).isFalse();
+        assertThat(manual.electionEpochs()).isEmpty();
+    }
+
+    @Test
     void shouldBeReadyOnceItHasEverythingThatIsCommitted() {
         startAsMember();
         Batch level = node.heartbeat(2, LAST_EPOCH);

@@ -15,7 +15,7 @@ class CertificateWatchTest {
 
     private Instant now;
     private Supplier<Instant> stored = () -> END;
-    private final CertificateWatch watch = new CertificateWatch(() -> stored.get(), () -> now);
+    private final CertificateWatch watch = new CertificateWatch(() -> new TlsStores.Ends(stored.get(), stored.get()), () -> now);
 
     @Test
     void shouldWarnDailyFromTwoWeeksBeforeTheEndUntilTheRenewal() {
@@ -57,5 +57,20 @@ class CertificateWatchTest {
     private void checkHoursBeforeTheEnd(int hours) {
         now = END.minus(Duration.ofHours(hours));
         watch.check();
+    }
+
+    /** An expired authority must not stop elections: the nodes still accept each other. */
+    @Test
+    void shouldCountAsExpiredOnlyAfterItsOwnCertificate() {
+        now = Instant.EPOCH;
+        TlsStores.Ends ends = new TlsStores.Ends(now.plusSeconds(1), now.minusSeconds(1));
+        CertificateWatch chain = new CertificateWatch(() -> ends, () -> now);
+        chain.check();
+        assertThat(chain.remainingSeconds()).isNegative();
+        assertThat(chain.hasExpired()).isFalse();
+
+        now = now.plusSeconds(2);
+
+        assertThat(chain.hasExpired()).isTrue();
     }
 }

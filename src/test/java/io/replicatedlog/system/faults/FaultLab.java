@@ -411,7 +411,12 @@ final class FaultLab implements AutoCloseable {
     private void observe(LibertyNode node, LogClient client) {
         long before = node.pid();
         int committed = client.cluster().getInt("committed");
-        List<String> messages = messages(client);
+        List<String> messages;
+        try {
+            messages = messages(client);
+        } catch (UncheckedIOException e) {
+            return; // a read breaks off while a former primary truncates its log
+        }
         if (node.pid() != before || !Long.valueOf(before).equals(observed.put(node, before))) {
             load.history().restarted(node.name());
         }

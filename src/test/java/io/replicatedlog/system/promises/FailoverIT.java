@@ -1,5 +1,6 @@
 package io.replicatedlog.system.promises;
 
+import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -251,6 +252,7 @@ class FailoverIT {
 
     private static List<String> awaitSameLogs() {
         return await("all logs are the same")
+                .ignoreException(UncheckedIOException.class) // a read breaks off while a former primary truncates its log
                 .atMost(SOON)
                 .until(
                         () -> cluster.nodes().stream()

@@ -24,7 +24,7 @@ class LanguageIT {
 
     @Test
     void shouldFindItsLogInEveryLanguage() {
-        String arabic = LibertyNode.startsFast() + " -Duser.language=ar -Duser.country=EG";
+        String arabic = LibertyNode.startsFast() + " -Duser.language.format=ar -Duser.country.format=EG";
         try (LibertyNode first = node("arabic", arabic);
                 LibertyNode second = node("english", LibertyNode.startsFast());
                 LibertyNode third = node("arabic-again", arabic)) {
