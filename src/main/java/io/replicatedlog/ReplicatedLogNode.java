@@ -93,20 +93,25 @@ public final class ReplicatedLogNode {
     private final int maxWaitMs;
 
     /**
+     * The executors of a node, by the work that each one runs.
+     *
+     * @param replication calls a secondary with entries, and waits for its answer
+     * @param calls calls other nodes for elections and reads, and wakes readers
+     * @param disk waits for the disk: forces, trims, and reads keys and streams
+     * @param answers completes what clients wait for
+     */
+    public record Threads(Executor replication, Executor calls, Executor disk, Executor answers) {}
+
+    /**
      * The threads, the clock and the randomness of a node.
      *
-     * @param executor for tasks that call other nodes or compute
-     * @param disk for tasks that wait for the disk
-     * @param answers completes what clients wait for
      * @param logIds draws the id of a log that this node creates
      * @param maxGatherNs how long a call or a force may wait for more entries, in nanoseconds
      * @param keysMs how often a secondary learns the idempotency keys of new entries, in milliseconds
      * @param retentionMs how often the log is trimmed to what the configuration keeps, in milliseconds
      */
     public record Runtime(
-            Executor executor,
-            Executor disk,
-            Executor answers,
+            Threads threads,
             Scheduler scheduler,
             Clock clock,
             RandomGenerator random,
@@ -199,14 +204,14 @@ public final class ReplicatedLogNode {
         IdentityStore identity = stores.voted(storage.identity());
 
         ReadableEnd readable = new ReadableEnd(log, storage.committed());
-        readers = new WaitingReaders(bounds.maxReaders(), readable::end, runtime.executor());
+        readers = new WaitingReaders(bounds.maxReaders(), readable::end, runtime.threads().calls());
         streams = new NamedStreams(
                 log,
                 () -> readable.end(ReadLevel.COMMITTED),
                 () -> storage.identity().load().currentEpoch().map(Epoch::logId),
                 storage.disk(),
                 new NamedStreams.Limits(bounds.maxStreams(), bounds.maxReaders()),
-                runtime.disk());
+                runtime.threads().disk());
 
         replica = new Replica(
                 stores.received(log),
@@ -239,12 +244,12 @@ public final class ReplicatedLogNode {
         receiver = new Receiver(
                 replica, this::moved, epoch -> leadership().reachability().offersToReplace(epoch), runtime.clock());
 
-        pending = new PendingAppends(new Acknowledgements(List.of()), runtime.answers());
+        pending = new PendingAppends(new Acknowledgements(List.of()), runtime.threads().answers());
         primaryLog = new PrimaryLog(
                 log,
                 storage.identity(),
                 pending,
-                new PendingReads(bounds.maxReaders(), runtime.answers()),
+                new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
                 storage.committed(),
                 streams,
                 new PrimaryLog.Settings(
@@ -253,7 +258,7 @@ public final class ReplicatedLogNode {
                         new IdempotencyWindow.Limits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
                         bounds.maxStreams()),
                 runtime.clock(),
-                runtime.disk());
+                runtime.threads().disk());
 
         heartbeats = new Heartbeats(
                 connections::heartbeat,
@@ -271,7 +276,7 @@ public final class ReplicatedLogNode {
                         runtime.maxGatherNs(),
                         2L * bounds.maxBatchEntries(),
                         new SecondaryReplicator.Services(
-                                runtime.executor(), runtime.scheduler(), runtime.clock(), ids, tracing, answers),
+                                runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answers),
                         listener.replicationTo(member)),
                 new Replication.Node(
                         self,
@@ -284,7 +289,7 @@ public final class ReplicatedLogNode {
                         this::established,
                         (over, by) -> leadership().onFenced(over, by)));
         groupCommit = new GroupCommit(
-                log, primaryLog, runtime.disk(), runtime.clock(), runtime.maxGatherNs(), new GroupCommit.Listener() {
+                log, primaryLog, runtime.threads().disk(), runtime.clock(), runtime.maxGatherNs(), new GroupCommit.Listener() {
                     @Override
                     public void forced(long entries, long nanos) {
                         listener.forced(entries, nanos);
@@ -330,13 +335,13 @@ public final class ReplicatedLogNode {
                             }
                         }),
                 new Leadership.Environment(
-                        runtime.executor(), runtime.scheduler(), runtime.clock(), runtime.random(), runtime.logIds()));
+                        runtime.threads().calls(), runtime.scheduler(), runtime.clock(), runtime.random(), runtime.logIds()));
         readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
         reads = new LinearizableReads(
                 new LinearizableReads.Settings(self, bounds.maxReaders(), config.requestTimeoutMs()),
                 new LinearizableReads.Parts(
                         leadership::primary, primaryLog, replication, connections::peer, readers, storage.identity()),
-                runtime.executor(),
+                runtime.threads().calls(),
                 runtime.scheduler());
 
         Retention.Limits kept = new Retention.Limits(
@@ -361,7 +366,7 @@ public final class ReplicatedLogNode {
                 readOnlyMode,
                 signals -> Storage.inMemory(ALONE_LOG_BYTES, ids.get(), signals),
                 Connections.NONE,
-                new Runtime(executor, executor, executor, scheduler, clock, random, ids, 0, 0, 0),
+                new Runtime(new Threads(executor, executor, executor, executor), scheduler, clock, random, ids, 0, 0, 0),
                 Tracing.none(),
                 new Listener() {});
         node.replication().reset(ids.get(), Members.of(List.of(config.url())));
@@ -383,9 +388,9 @@ public final class ReplicatedLogNode {
     public void start() {
         leadership.start();
         leadership.reachability().start();
-        runtime.scheduler().every(runtime.keysMs(), () -> runtime.disk().execute(this::followCommitted));
+        runtime.scheduler().every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         retention.ifPresent(trim -> runtime.scheduler()
-                .every(runtime.retentionMs(), () -> runtime.disk().execute(trim::run)));
+                .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
     }
 
     /**
@@ -427,6 +432,12 @@ public final class ReplicatedLogNode {
     private void moved() {
         readers.moved();
         streams.moved();
+    }
+
+    /** Ends the waits of all readers, now and from now on. */
+    public void releaseReaders() {
+        readers.close();
+        streams.endWaits();
     }
 
     /**

@@ -110,6 +110,7 @@ class ArchitectureTest {
                         "runtime",
                         "log",
                         "tracing"));
+        DEPENDENCIES.put("lifecycle", List.of(NODE, "api", "http", "election", "primary", "heartbeat", "protocol", "runtime", "log"));
         DEPENDENCIES.put("health", List.of("election", "runtime"));
         DEPENDENCIES.put(
                 "metrics",

@@ -113,7 +113,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
      * As {@link #toResponse}. Asynchronous resources call this method directly, because the platform would log each
      * exception.
      */
-    static Response answer(Throwable thrown) {
+    public static Response answer(Throwable thrown) {
         Throwable failure = thrown instanceof CompletionException ? thrown.getCause() : thrown;
         if (failure instanceof WebApplicationException refused) {
             return platform(refused);

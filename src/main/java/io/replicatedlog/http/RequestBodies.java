@@ -1,24 +1,18 @@
 package io.replicatedlog.http;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
+import io.replicatedlog.runtime.NodeThreads;
 
 import io.replicatedlog.runtime.BodyHeap;
 import io.replicatedlog.runtime.NodeConfig;
 import jakarta.annotation.PostConstruct;
-import jakarta.annotation.PreDestroy;
-import jakarta.annotation.Resource;
-import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
 
 /**
@@ -42,20 +36,16 @@ public class RequestBodies {
     /** The size of a call beside its messages: headers and keys of records, and the list of members. */
     private static final int FRAME_BYTES = 1024 * 1024;
 
-    private static final int MAX_ASIDE = 1_000;
-    private static final int IDLE_S = 10;
-
     private final Semaphore atOnce = new Semaphore(AT_ONCE);
 
     @Inject
     private NodeConfig config;
 
-    @Resource
-    private ManagedThreadFactory threads;
+    @Inject
+    private NodeThreads threads;
 
     private BodyReader clients;
     private BodyReader nodes;
-    private ExecutorService aside;
 
     @PostConstruct
     void start() {
@@ -63,12 +53,6 @@ public class RequestBodies {
         clients = new BodyReader(
                 config.bounds().maxRequestBytes(), BodyHeap.share(heapBytes), PARSERS, PATIENCE_MS, System::nanoTime);
         nodes = new BodyReader(callBytes(config.bounds()), heapBytes / 4, PARSERS, PATIENCE_MS, System::nanoTime);
-        aside = new ThreadPoolExecutor(0, MAX_ASIDE, IDLE_S, SECONDS, new SynchronousQueue<>(), threads);
-    }
-
-    @PreDestroy
-    void stop() {
-        aside.shutdownNow();
     }
 
     /** The largest call between nodes. Every record that may be stored fits, whatever the limit for clients is now. */
@@ -117,7 +101,7 @@ public class RequestBodies {
     private <T> CompletionStage<T> readAside(Reading<T> reading) {
         CompletableFuture<T> made = new CompletableFuture<>();
         try {
-            aside.execute(() -> {
+            threads.bodies().execute(() -> {
                 try {
                     made.complete(reading.read());
                 } catch (IOException | RuntimeException | Error e) {

@@ -1,8 +1,5 @@
 package io.replicatedlog.http;
 
-import io.replicatedlog.runtime.ExitHook;
-import jakarta.annotation.PostConstruct;
-import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Set;
@@ -19,20 +16,9 @@ public class Shutdown {
 
     private final Set<CompletableFuture<?>> waiting = ConcurrentHashMap.newKeySet();
     private volatile boolean isStopping;
-    private ExitHook onExit;
 
-    @PostConstruct
-    void register() {
-        onExit = new ExitHook("refuse-requests", this::refuseRequests);
-    }
-
-    @PreDestroy
-    void stop() {
-        onExit.remove();
-        refuseRequests();
-    }
-
-    void refuseRequests() {
+    /** Refuses all later requests, and those that wait in {@link #unlessStopped}. */
+    public void refuseRequests() {
         isStopping = true;
         List.copyOf(waiting).forEach(wait -> wait.completeExceptionally(refusal()));
     }

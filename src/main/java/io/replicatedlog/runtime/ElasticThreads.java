@@ -19,7 +19,7 @@ import java.util.logging.Logger;
  * other, because a thread for each would cost more than the tasks. For each task that has run for {@value #PATIENCE_MS}
  * to twice {@value #PATIENCE_MS} ms, the executor adds two threads until the task ends. Thread-safe.
  */
-public final class ElasticThreads implements Executor {
+final class ElasticThreads implements Executor {
 
     private static final Logger LOG = Logger.getLogger(ElasticThreads.class.getName());
 
@@ -44,7 +44,7 @@ public final class ElasticThreads implements Executor {
      * @param few the normal number of threads, at least 1
      * @param most the largest number of threads: if that many tasks block, other tasks wait
      */
-    public ElasticThreads(int few, int most, ThreadFactory factory, Scheduler scheduler) {
+    ElasticThreads(int few, int most, ThreadFactory factory, Scheduler scheduler) {
         this.few = few;
         this.most = most;
         this.scheduler = scheduler;

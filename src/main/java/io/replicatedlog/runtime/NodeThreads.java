@@ -1,5 +1,9 @@
 package io.replicatedlog.runtime;
 
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.SEVERE;
@@ -17,14 +21,23 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.logging.Logger;
 
 /**
- * The executor and scheduler of a node, on the server's threads. No task is refused: each one starts as soon as a
- * thread is free. A node that stops ignores new tasks, so callers need no handling for that. A scheduled task that
- * throws is logged; a repeated task runs again at its next time. Thread-safe.
+ * Owns all threads of a node; {@code docs/architecture.md} lists them. As an executor and scheduler it uses the server's
+ * threads. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
+ * callers need no handling for that. A scheduled task that throws is logged; a repeated task runs again at its next
+ * time. Thread-safe.
  */
 @ApplicationScoped
 public class NodeThreads implements Executor, Scheduler {
 
     private static final Logger LOG = Logger.getLogger(NodeThreads.class.getName());
+
+    /** Enough threads that a few clients with blocked sockets do not delay the others. */
+    private static final int ANSWERING = 16;
+
+    /** The limit for slow senders, and that for slow readers: each one blocks a thread. */
+    private static final int MAX_SLOW_CLIENTS = 1_000;
+
+    private static final int IDLE_S = 10;
 
     @Resource
     private ManagedExecutorService executor;
@@ -38,19 +51,62 @@ public class NodeThreads implements Executor, Scheduler {
      */
     private ScheduledThreadPoolExecutor timer;
 
+    private ThreadPoolExecutor answering;
+    private ThreadPoolExecutor bodies;
+    private ElasticThreads readers;
     private RetryingExecutor threads;
+    private RetryingExecutor answers;
 
     @PostConstruct
     void start() {
         timer = new ScheduledThreadPoolExecutor(1, threadFactory);
         timer.setRemoveOnCancelPolicy(true);
         timer.prestartCoreThread();
-        threads = new RetryingExecutor(executor, this::schedule);
+        threads = neverRefusing(executor);
+        answering = new ThreadPoolExecutor(ANSWERING, ANSWERING, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        answering.prestartAllCoreThreads();
+        answers = neverRefusing(answering);
+        bodies = new ThreadPoolExecutor(0, MAX_SLOW_CLIENTS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
+        readers = new ElasticThreads(2 * Runtime.getRuntime().availableProcessors(), MAX_SLOW_CLIENTS, threadFactory, this);
     }
 
     @PreDestroy
     void stop() {
+        bodies.shutdownNow();
+        readers.stop().forEach(answers::execute); // the remaining tasks end their streams
+        answering.shutdown();
         timer.shutdownNow();
+    }
+
+    /** An executor that repeats each task that the given one refuses. */
+    public RetryingExecutor neverRefusing(Executor refusing) {
+        return new RetryingExecutor(refusing, this::schedule);
+    }
+
+    /**
+     * Threads that answer waiting clients. They start with the node, so they work when the system has no more threads,
+     * and while the process ends. The server's threads do neither, and Open Liberty 26.0.0.5 breaks a few answers in
+     * 100,000 on those, with {@code SRVE8504W}.
+     */
+    public RetryingExecutor answers() {
+        return answers;
+    }
+
+    /** Threads that read the bodies of slow senders. Refuses a task while all of them are busy. */
+    public Executor bodies() {
+        return bodies;
+    }
+
+    /**
+     * Runs a task that writes to a reader. A slow reader blocks no thread of the server: all requests need those, and
+     * the server waits for them when it stops.
+     */
+    public void writeToReader(Runnable task) {
+        try {
+            readers.execute(task);
+        } catch (RejectedExecutionException e) {
+            execute(task); // the node is stopping
+        }
     }
 
     @Override

@@ -13,7 +13,7 @@ import java.util.logging.Logger;
  * An executor that never refuses a task: if no thread is free, it tries again every {@value #RETRY_MS} ms. Callers need
  * no handling for refusals, and a repeated task never stops repeating. Thread-safe.
  */
-final class RetryingExecutor implements Executor, Scheduler {
+public final class RetryingExecutor implements Executor, Scheduler {
 
     static final int RETRY_MS = 100;
 

@@ -1,5 +1,7 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.api.append.AppendRequest;
+import io.replicatedlog.api.append.AppendAnswer;
 import io.replicatedlog.http.BodyReader;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.primary.PendingAppends.Outcome;

@@ -1,5 +1,7 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.api.append.AppendRequest;
+import io.replicatedlog.api.peer.ReplicateRequest;
 import static io.replicatedlog.http.Requests.refuses;
 import static io.replicatedlog.http.Requests.utf8;
 import static java.util.stream.Collectors.joining;

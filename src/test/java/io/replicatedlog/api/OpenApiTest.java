@@ -1,5 +1,12 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.api.append.AppendRequest;
+import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.read.EntriesResource;
+import io.replicatedlog.api.read.StreamsResource;
+import io.replicatedlog.api.peer.ReplicateRequest;
+import io.replicatedlog.api.admin.ClusterDocuments;
+import io.replicatedlog.api.admin.MemberNodes;
 import static io.replicatedlog.http.Requests.MAX_MESSAGE_BYTES;
 import static io.replicatedlog.http.Requests.config;
 import static io.replicatedlog.http.Requests.utf8;

@@ -1,5 +1,6 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.api.append.WarmUp;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;

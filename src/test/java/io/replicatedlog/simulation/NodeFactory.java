@@ -56,9 +56,7 @@ final class NodeFactory {
                 stores(),
                 connections(),
                 new ReplicatedLogNode.Runtime(
-                        machine,
-                        machine::executeOnDisk,
-                        Runnable::run,
+                        new ReplicatedLogNode.Threads(machine, machine, machine::executeOnDisk, Runnable::run),
                         machine,
                         machine,
                         run.random,

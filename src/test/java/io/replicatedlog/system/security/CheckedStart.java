@@ -1,6 +1,6 @@
 package io.replicatedlog.system.security;
 
-import io.replicatedlog.StartChecks;
+import io.replicatedlog.lifecycle.StartChecks;
 import io.replicatedlog.log.DirectoryDisk;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.runtime.NodeConfig;

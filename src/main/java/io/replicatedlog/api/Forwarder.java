@@ -1,0 +1,127 @@
+package io.replicatedlog.api;
+
+import static java.util.logging.Level.FINE;
+
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.ShortBody;
+import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.HttpClients;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeThreads;
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.Response;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Logger;
+
+/**
+ * Forwards a client's request to another node, and returns the answer unchanged. A waiting request holds no thread. A
+ * request is forwarded at most once: the receiving node answers it, whatever its role. Thread-safe.
+ */
+@ApplicationScoped
+public class Forwarder {
+
+    /** The header of a forwarded request, which must not be forwarded again. */
+    public static final String FORWARDED = "Replicated-Log-Forwarded";
+
+    private static final Logger LOG = Logger.getLogger(Forwarder.class.getName());
+
+    /** Response headers that are returned to the client. */
+    private static final List<String> ANSWERED = List.of(
+            HttpHeaders.CONTENT_TYPE,
+            HttpHeaders.LOCATION,
+            HttpHeaders.RETRY_AFTER,
+            HttpHeaders.WWW_AUTHENTICATE,
+            HttpHeaders.ETAG);
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private NodeThreads threads;
+
+    private HttpClient client;
+
+    /** A response of the other node. */
+    public record Answer(int status, Map<String, String> headers, byte[] body) {}
+
+    @PostConstruct
+    void open() {
+        client = HttpClients.open(config.requestTimeoutMs(), config.access().tls(), threads.answers());
+    }
+
+    /**
+     * The headers with these names that a request has. Copied, because the platform's headers are invalid after the
+     * request's thread has returned.
+     */
+    public static Map<String, List<String>> passedOn(HttpHeaders headers, List<String> names) {
+        Map<String, List<String>> passedOn = new LinkedHashMap<>();
+        for (String name : names) {
+            List<String> values = headers.getRequestHeader(name);
+            if (values != null && !values.isEmpty()) {
+                passedOn.put(name, List.copyOf(values));
+            }
+        }
+        return passedOn;
+    }
+
+    /**
+     * Sends a request. Cancelling the answer cancels the request.
+     *
+     * @param path with the query
+     * @throws IllegalArgumentException if a header value is invalid
+     */
+    public CompletableFuture<Answer> send(
+            URI node, String method, String path, Map<String, List<String>> headers, byte[] body) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(path))
+                .header(FORWARDED, config.url().toString())
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+        headers.forEach((name, values) -> values.forEach(value -> request.header(name, value)));
+        CompletableFuture<HttpResponse<byte[]>> sent =
+                client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        CompletableFuture<Answer> answer = sent.thenApply(Forwarder::answer);
+        answer.whenComplete((done, failure) -> sent.cancel(true));
+        return answer;
+    }
+
+    private static Answer answer(HttpResponse<byte[]> answer) {
+        Map<String, String> headers = new LinkedHashMap<>();
+        for (String header : ANSWERED) {
+            answer.headers().firstValue(header).ifPresent(value -> headers.put(header, value));
+        }
+        return new Answer(answer.statusCode(), headers, answer.body());
+    }
+
+    /**
+     * The response to the client: the answer, or a problem if the request has failed.
+     *
+     * @param primary names the other node in a sentence
+     */
+    public static Response response(String primary, Answer answer, Throwable failure) {
+        if (failure == null) {
+            Response.ResponseBuilder response = Response.status(answer.status()).entity(new ShortBody(answer.body()));
+            answer.headers().forEach(response::header);
+            return response.build();
+        }
+        Throwable cause = Failure.unwrap(failure);
+        LOG.log(FINE, cause, () -> primary + " did not answer a forwarded request");
+        return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
+                ? Problem.response(ProblemType.PRIMARY_UNKNOWN, primary + " cannot be reached; try again in a moment")
+                : Problem.response(
+                        ProblemType.OUTCOME_UNKNOWN,
+                        primary + " did not answer; send the append again if it has an"
+                                + " Idempotency-Key, otherwise read the log to see whether it is there");
+    }
+}

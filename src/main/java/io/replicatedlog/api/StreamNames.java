@@ -1,0 +1,20 @@
+package io.replicatedlog.api;
+
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.streams.StreamName;
+
+/** Checks the names of streams in requests. */
+public final class StreamNames {
+
+    private StreamNames() {}
+
+    /** @throws BadRequestProblem if the name is not allowed */
+    public static String require(String name) {
+        if (!StreamName.isValid(name)) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_STREAM, "The name of a stream must be " + StreamName.ALLOWED);
+        }
+        return name;
+    }
+}

@@ -1,0 +1,150 @@
+package io.replicatedlog.api.admin;
+
+import jakarta.json.bind.annotation.JsonbPropertyOrder;
+import java.net.URI;
+import java.util.List;
+
+/** The JSON documents of {@code /api/v1/cluster}. */
+public final class ClusterDocuments {
+
+    private ClusterDocuments() {}
+
+    /** The state of the cluster on the primary. */
+    @JsonbPropertyOrder({
+        "role",
+        "url",
+        "nodeId",
+        "mode",
+        "readOnlyReason",
+        "logId",
+        "epoch",
+        "primary",
+        "primarySince",
+        "leadership",
+        "start",
+        "end",
+        "committed",
+        "nodes",
+        "members",
+        "learners",
+        "membersChanging",
+        "membership",
+        "quorum",
+        "waitingAppends",
+        "storage",
+        "mayBeLost",
+        "secondaries"
+    })
+    public record PrimaryDocument(
+            String role,
+            URI url,
+            String nodeId,
+            String mode,
+            String readOnlyReason,
+            String logId,
+            long epoch,
+            URI primary,
+            String primarySince,
+            List<ChangeDocument> leadership,
+            long start,
+            long end,
+            long committed,
+            int nodes,
+            List<URI> members,
+            List<URI> learners,
+            boolean membersChanging,
+            List<MemberChangeDocument> membership,
+            QuorumDocument quorum,
+            int waitingAppends,
+            StorageDocument storage,
+            String mayBeLost,
+            List<SecondaryOfPrimary> secondaries) {}
+
+    /** A change of the primary; {@code null} if the cluster had none from then on. */
+    @JsonbPropertyOrder({"at", "epoch", "primary"})
+    public record ChangeDocument(String at, long epoch, URI primary) {}
+
+    /** A change of a node's state: it became a learner or a member, or was removed. */
+    @JsonbPropertyOrder({"at", "url", "state"})
+    public record MemberChangeDocument(String at, URI url, String state) {}
+
+    /** The storage of a node. */
+    @JsonbPropertyOrder({"kind", "durable", "failure"})
+    public record StorageDocument(String kind, long durable, String failure) {}
+
+    /** The number of healthy nodes, and the number that appends require. */
+    @JsonbPropertyOrder({"required", "healthy"})
+    public record QuorumDocument(int required, int healthy) {}
+
+    /** A secondary, as the primary sees it. */
+    @JsonbPropertyOrder({
+        "url",
+        "nodeId",
+        "state",
+        "health",
+        "acknowledged",
+        "lag",
+        "remainingSeconds",
+        "lane",
+        "failedCalls",
+        "lastError"
+    })
+    public record SecondaryOfPrimary(
+            URI url,
+            String nodeId,
+            String state,
+            String health,
+            long acknowledged,
+            long lag,
+            Long remainingSeconds,
+            String lane,
+            int failedCalls,
+            String lastError) {}
+
+    /** The state of the cluster on a secondary. */
+    @JsonbPropertyOrder({
+        "role",
+        "url",
+        "nodeId",
+        "mode",
+        "readOnlyReason",
+        "primary",
+        "primarySince",
+        "leadership",
+        "members",
+        "learners",
+        "state",
+        "membership",
+        "secondsSinceCall",
+        "logId",
+        "epoch",
+        "start",
+        "end",
+        "lag",
+        "committed",
+        "heldBack",
+        "storage"
+    })
+    public record SecondaryDocument(
+            String role,
+            URI url,
+            String nodeId,
+            String mode,
+            String readOnlyReason,
+            URI primary,
+            String primarySince,
+            List<ChangeDocument> leadership,
+            List<URI> members,
+            List<URI> learners,
+            String state,
+            List<MemberChangeDocument> membership,
+            Long secondsSinceCall,
+            String logId,
+            Long epoch,
+            long start,
+            long end,
+            Long lag,
+            long committed,
+            int heldBack,
+            StorageDocument storage) {}
+}

@@ -1,0 +1,92 @@
+package io.replicatedlog.api.admin;
+
+import io.replicatedlog.api.Roles;
+import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.RequestBodies;
+import jakarta.annotation.security.RolesAllowed;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@code /api/v1/cluster}: the state of the cluster, from this node's local state only, and commands that change the
+ * primary or the members.
+ */
+@Path("/v1/cluster")
+@ApplicationScoped
+@RolesAllowed({Roles.READER, Roles.ADMIN})
+public class ClusterResource {
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private ClusterState state;
+
+    @Inject
+    private RequestBodies bodies;
+
+    @Inject
+    private Promotion promotion;
+
+    @Inject
+    private MemberNodes nodes;
+
+    @GET
+    public Response cluster() {
+        boolean leads = leadership.role() == Leadership.Role.PRIMARY;
+        return Response.ok(leads ? state.primary() : state.secondary(), MediaType.APPLICATION_JSON_TYPE)
+                .build();
+    }
+
+    /**
+     * Transfers the leadership to the node that the body names. Any node accepts the request and forwards it to the
+     * primary.
+     */
+    @POST
+    @Path("/primary")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @RolesAllowed(Roles.ADMIN)
+    public CompletionStage<Response> promote(@Context HttpHeaders headers, InputStream body) throws IOException {
+        PrimaryClient.Request request = PrimaryClient.Request.of(headers);
+        return bodies.read(body, bytes -> bytes)
+                .thenCompose(bytes -> promotion.promote(request, bytes))
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    /**
+     * Adds the node that the body names, as a learner that becomes a member automatically. Any node accepts the request
+     * and forwards it to the primary.
+     */
+    @POST
+    @Path("/nodes")
+    @Consumes(MediaType.APPLICATION_JSON)
+    @RolesAllowed(Roles.ADMIN)
+    public CompletionStage<Response> add(@Context HttpHeaders headers, InputStream body) throws IOException {
+        PrimaryClient.Request request = PrimaryClient.Request.of(headers);
+        return bodies.read(body, bytes -> bytes)
+                .thenCompose(bytes -> nodes.add(request, bytes))
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    /** Removes a member or learner. Any node accepts the request and forwards it to the primary. */
+    @DELETE
+    @Path("/nodes")
+    @RolesAllowed(Roles.ADMIN)
+    public CompletionStage<Response> remove(@Context HttpHeaders headers, @QueryParam("url") String url) {
+        return nodes.remove(PrimaryClient.Request.of(headers), url).exceptionally(ProblemMapper::answer);
+    }
+}

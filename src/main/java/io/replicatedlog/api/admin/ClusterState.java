@@ -1,0 +1,209 @@
+package io.replicatedlog.api.admin;
+
+import io.replicatedlog.api.admin.ClusterDocuments.ChangeDocument;
+import io.replicatedlog.api.admin.ClusterDocuments.MemberChangeDocument;
+import io.replicatedlog.api.admin.ClusterDocuments.PrimaryDocument;
+import io.replicatedlog.api.admin.ClusterDocuments.QuorumDocument;
+import io.replicatedlog.api.admin.ClusterDocuments.SecondaryDocument;
+import io.replicatedlog.api.admin.ClusterDocuments.SecondaryOfPrimary;
+import io.replicatedlog.api.admin.ClusterDocuments.StorageDocument;
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.election.LeadershipHistory;
+import io.replicatedlog.election.MemberChanges;
+import io.replicatedlog.heartbeat.NodeIds;
+import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.PendingAppends;
+import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.Replication;
+import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.Member;
+import io.replicatedlog.protocol.Members;
+import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.secondary.Receiver;
+import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.storage.Identity;
+import io.replicatedlog.storage.IdentityStore;
+import io.replicatedlog.storage.Storage;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.net.URI;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+
+/** What {@code /api/v1/cluster} answers, from this node's local state only. */
+@ApplicationScoped
+class ClusterState {
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private ReadOnlyMode readOnlyMode;
+
+    @Inject
+    private PrimaryLog log;
+
+    @Inject
+    private Replication replication;
+
+    @Inject
+    private PendingAppends pending;
+
+    @Inject
+    private NodeIds ids;
+
+    @Inject
+    private Replica replica;
+
+    @Inject
+    private Receiver receiver;
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private Storage storage;
+
+    @Inject
+    private CommittedOffset committed;
+
+    @Inject
+    private Log stored;
+
+    @Inject
+    private IdentityStore identity;
+
+    PrimaryDocument primary() {
+        Optional<ChangeDocument> leading = leading();
+        Optional<Epoch> currentEpoch =
+                log.currentEpoch().or(() -> identity.load().currentEpoch());
+        int nodes = log.members().map(members -> members.list().size()).orElse(1);
+        return new PrimaryDocument(
+                leadership.role().name(),
+                config.url(),
+                identity.load().node().toString(),
+                mode(),
+                readOnlyMode.reason().orElse(null),
+                currentEpoch.map(current -> current.logId().toString()).orElse(null),
+                currentEpoch.map(Epoch::number).orElse(0L),
+                leading.map(ChangeDocument::primary).orElse(null),
+                leading.map(ChangeDocument::at).orElse(null),
+                changes(),
+                stored.start(),
+                log.end(),
+                committed.get(),
+                nodes,
+                urls(members().list()),
+                urls(members().learners().keySet()),
+                log.members().isPresent() && !log.isInstalled(),
+                memberChanges(),
+                new QuorumDocument(Quorum.of(nodes, config.quorum()).required(), 1 + replication.followers()),
+                pending.size(),
+                storage(),
+                leadership.risk().map(why -> "it went on " + why).orElse(null),
+                replication.status().stream().map(this::document).toList());
+    }
+
+    /** The members that this node knows; the configured ones until it has received a list. */
+    private Members members() {
+        return identity.load().members().orElseGet(() -> Members.of(config.members()));
+    }
+
+    private static List<URI> urls(Collection<Member> members) {
+        return members.stream().map(Member::url).toList();
+    }
+
+    private List<MemberChangeDocument> memberChanges() {
+        return leadership.memberChanges().changes().stream()
+                .map(change -> new MemberChangeDocument(
+                        Instant.ofEpochMilli(change.atMs()).toString(),
+                        change.node().url(),
+                        change.standing().toString()))
+                .toList();
+    }
+
+    private Optional<ChangeDocument> leading() {
+        return leadership.history().current().map(ClusterState::document);
+    }
+
+    private List<ChangeDocument> changes() {
+        return leadership.history().changes().stream()
+                .map(ClusterState::document)
+                .toList();
+    }
+
+    private static ChangeDocument document(LeadershipHistory.Change change) {
+        return new ChangeDocument(
+                Instant.ofEpochMilli(change.atMs()).toString(),
+                change.epoch(),
+                change.primary().map(Member::url).orElse(null));
+    }
+
+    private SecondaryOfPrimary document(Replication.SecondaryStatus status) {
+        return new SecondaryOfPrimary(
+                status.member().url(),
+                ids.of(status.member()).map(UUID::toString).orElse(null),
+                MemberChanges.standing(members(), status.member()).toString(),
+                status.health().name(),
+                status.acknowledged(),
+                status.lag(),
+                boxed(status.remainingSeconds()),
+                status.progress().state().name(),
+                status.progress().failures(),
+                status.progress().lastError());
+    }
+
+    private static Long boxed(OptionalLong value) {
+        return value.isPresent() ? value.getAsLong() : null;
+    }
+
+    private String mode() {
+        return readOnlyMode.reason().isPresent() ? "READ_ONLY" : "READ_WRITE";
+    }
+
+    SecondaryDocument secondary() {
+        Replica.Status status = replica.status();
+        Identity known = identity.load();
+        Optional<ChangeDocument> leading = leading();
+        boolean isLed = leading.isPresent();
+        return new SecondaryDocument(
+                leadership.role().name(),
+                config.url(),
+                known.node().toString(),
+                isLed ? null : mode(),
+                isLed ? null : readOnlyMode.reason().orElse(null),
+                leading.map(ChangeDocument::primary).orElse(null),
+                leading.map(ChangeDocument::at).orElse(null),
+                changes(),
+                urls(members().list()),
+                urls(members().learners().keySet()),
+                known.members()
+                        .map(members -> MemberChanges.standing(members, new Member(config.url()))
+                                .toString())
+                        .orElse(null),
+                memberChanges(),
+                boxed(receiver.secondsSinceCall()),
+                status.currentEpoch()
+                        .map(currentEpoch -> currentEpoch.logId().toString())
+                        .orElse(null),
+                status.currentEpoch().map(Epoch::number).orElse(null),
+                stored.start(),
+                status.end(),
+                boxed(status.lag()),
+                status.committed(),
+                status.buffered(),
+                storage());
+    }
+
+    private StorageDocument storage() {
+        String kind = config.storage().directory().isPresent() ? "file" : "memory";
+        return new StorageDocument(kind, stored.durable(), storage.failure().orElse(null));
+    }
+}

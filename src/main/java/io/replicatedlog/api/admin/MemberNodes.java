@@ -1,0 +1,156 @@
+package io.replicatedlog.api.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.election.MemberChanges;
+import io.replicatedlog.election.MemberChanges.Standing;
+import io.replicatedlog.election.Membership;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.primary.MembersUnchangedException;
+import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.Replication;
+import io.replicatedlog.protocol.Member;
+import io.replicatedlog.protocol.Members;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeUrl;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.json.bind.annotation.JsonbPropertyOrder;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Adds and removes nodes of the cluster on an operator's request. */
+@ApplicationScoped
+public class MemberNodes {
+
+    private static final String PATH = "/api/v1/cluster/nodes";
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private PrimaryLog primaryLog;
+
+    @Inject
+    private Replication replication;
+
+    @Inject
+    private PrimaryClient toPrimary;
+
+    /**
+     * The result of a change.
+     *
+     * @param done whether a majority of the members has stored the change
+     */
+    @JsonbPropertyOrder({"url", "state", "done", "members", "learners"})
+    public record NodeDocument(URI url, String state, boolean done, List<URI> members, List<URI> learners) {}
+
+    /** @param body {@code {"url":URL}} */
+    CompletionStage<Response> add(PrimaryClient.Request request, byte[] body) {
+        Member named = new Member(parse(JsonBody.url(body, "url")));
+        return toPrimary.send(
+                request,
+                "POST",
+                PATH,
+                body,
+                () -> answer(leadership.membership().add(known(named))));
+    }
+
+    /** @param url of the node; {@code null} if the request has none */
+    CompletionStage<Response> remove(PrimaryClient.Request request, String url) {
+        Member named = new Member(parse(url));
+        String path = PATH + "?url=" + URLEncoder.encode(named.toString(), UTF_8);
+        return toPrimary.send(request, "DELETE", path, new byte[0], () -> remove(request, known(named), path));
+    }
+
+    private CompletionStage<Response> remove(PrimaryClient.Request request, Member node, String path) {
+        Members members = present();
+        boolean isPrimary = node.url().equals(config.url());
+        if (MemberChanges.standing(members, node) == Standing.REMOVED) {
+            boolean wasRemoved = leadership
+                    .memberChanges()
+                    .last(node)
+                    .filter(change -> change.standing() == Standing.REMOVED)
+                    .isPresent();
+            return CompletableFuture.completedFuture(
+                    wasRemoved
+                            ? response(new Membership.Outcome(node, Standing.REMOVED, true))
+                            : Problem.response(
+                                    ProblemType.NOT_FOUND,
+                                    node + " is not a member; the members are " + members.list()));
+        }
+        if (!isPrimary || members.list().size() == 1) {
+            return answer(leadership.membership().remove(node));
+        }
+        Member next = replication
+                .furthestFollower()
+                .orElseThrow(
+                        () -> new MembersUnchangedException(
+                                "The primary must transfer its leadership before it is removed, but no other member follows it"));
+        return leadership
+                .transferLeadership(next)
+                .thenCompose(isLed -> isLed
+                        ? toPrimary.sendTo(next, request, "DELETE", path, new byte[0])
+                        : CompletableFuture.completedFuture(Problem.response(
+                                ProblemType.MEMBERS_UNCHANGED,
+                                "The primary must transfer its leadership before it is removed, but " + next
+                                        + " did not become primary in time")));
+    }
+
+    private CompletionStage<Response> answer(CompletionStage<Membership.Outcome> outcome) {
+        return outcome.thenApply(this::response);
+    }
+
+    private Response response(Membership.Outcome outcome) {
+        Members members = present();
+        NodeDocument document = new NodeDocument(
+                outcome.node().url(),
+                outcome.standing().toString(),
+                outcome.isDone(),
+                members.list().stream().map(Member::url).toList(),
+                members.learners().keySet().stream().map(Member::url).toList());
+        return Response.status(outcome.isDone() ? 200 : 202)
+                .type(MediaType.APPLICATION_JSON_TYPE)
+                .entity(document)
+                .build();
+    }
+
+    private Members present() {
+        return primaryLog
+                .members()
+                .orElseThrow(() -> new MembersUnchangedException("This node is not the primary now"));
+    }
+
+    /** The member with the same host and port, because a URL can be written in several ways. */
+    private Member known(Member named) {
+        Members members = present();
+        return Stream.concat(members.list().stream(), members.learners().keySet().stream())
+                .filter(member -> NodeUrl.place(member.url()).equals(NodeUrl.place(named.url())))
+                .findFirst()
+                .orElse(named);
+    }
+
+    private URI parse(String url) {
+        try {
+            return NodeUrl.parse(
+                    Optional.ofNullable(url).orElse("").strip(), config.access().tls());
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "\"url\" must be the URL of a node: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.replicatedlog.api.admin;
+
+import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.protocol.Member;
+import io.replicatedlog.runtime.NodeConfig;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Runs an operator's command on the primary: directly if this node is the primary, otherwise by forwarding the request
+ * once. Thread-safe.
+ */
+@ApplicationScoped
+class PrimaryClient {
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private Forwarder forwarder;
+
+    /**
+     * The forwarded parts of a request. Copied at once, because the platform's headers are invalid after the request's
+     * thread has returned.
+     *
+     * @param isForwarded whether another node has already forwarded the request
+     */
+    record Request(Map<String, List<String>> headers, boolean isForwarded) {
+
+        static Request of(HttpHeaders headers) {
+            return new Request(
+                    Forwarder.passedOn(headers, List.of(HttpHeaders.CONTENT_TYPE, HttpHeaders.AUTHORIZATION)),
+                    headers.getHeaderString(Forwarder.FORWARDED) != null);
+        }
+    }
+
+    /**
+     * Runs or forwards a command.
+     *
+     * @param path with the query
+     * @param here runs the command, if this node is the primary
+     */
+    CompletionStage<Response> send(
+            Request request, String method, String path, byte[] body, Supplier<CompletionStage<Response>> here) {
+        Optional<Member> primary = leadership.primary();
+        if (primary.equals(Optional.of(new Member(config.url())))) {
+            return here.get();
+        }
+        return primary.filter(known -> !request.isForwarded())
+                .map(known -> sendTo(known, request, method, path, body))
+                .orElseGet(() -> CompletableFuture.completedFuture(Problem.response(
+                        ProblemType.PRIMARY_UNKNOWN, "No primary is known to this node now; try again in a moment")));
+    }
+
+    /** Forwards a command to the given node. */
+    CompletionStage<Response> sendTo(Member node, Request request, String method, String path, byte[] body) {
+        return forwarder.send(node.url(), method, path, request.headers(), body).handle((answer, failure) -> Forwarder.response("The primary " + node, answer, failure));
+    }
+}

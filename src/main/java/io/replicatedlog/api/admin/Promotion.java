@@ -1,0 +1,120 @@
+package io.replicatedlog.api.admin;
+
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.protocol.Member;
+import io.replicatedlog.protocol.Members;
+import io.replicatedlog.protocol.ReplicationRefusedException;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.storage.IdentityStore;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Makes a node the primary on an operator's request. The current primary transfers its leadership; if there is none, or
+ * it cannot be called, the node starts an election at once.
+ */
+@ApplicationScoped
+class Promotion {
+
+    private static final String PATH = "/api/v1/cluster/primary";
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private IdentityStore identity;
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private PrimaryClient toPrimary;
+
+    /** @param body {@code {"node":URL}} */
+    CompletionStage<Response> promote(PrimaryClient.Request request, byte[] body) {
+        Member named = new Member(named(body));
+        if (!members().contains(named)) {
+            return answer(
+                    Problem.response(ProblemType.NOT_FOUND, named + " is not a member; the members are " + members()));
+        }
+        boolean isUnreachable = leadership.reachability().isPrimaryUnreachable();
+        Optional<Member> primary = leadership.primary().filter(any -> !isUnreachable);
+        Member self = new Member(config.url());
+        if (primary.equals(Optional.of(named))) {
+            return answer(leads(named));
+        }
+        if (primary.equals(Optional.of(self))) {
+            return transferLeadership(named);
+        }
+        if (primary.isEmpty() && named.equals(self)) {
+            return startElection(self);
+        }
+        if (request.isForwarded()) {
+            return answer(Problem.response(
+                    ProblemType.PRIMARY_UNKNOWN, "No primary is known to this node now; try again in a moment"));
+        }
+        return toPrimary.sendTo(primary.orElse(named), request, "POST", PATH, body);
+    }
+
+    private static URI named(byte[] body) {
+        try {
+            String url = JsonBody.url(body, "node");
+            if (url.contains("@")) { // the answer would repeat a password
+                throw new IllegalArgumentException();
+            }
+            return URI.create(url);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "Send {\"node\":\"http://host:port\"}, the URL of a member");
+        }
+    }
+
+    private List<Member> members() {
+        return identity.load().members().map(Members::list).orElseGet(() -> Member.of(config.members()));
+    }
+
+    private CompletionStage<Response> transferLeadership(Member named) {
+        try {
+            return leadership.transferLeadership(named).thenApply(isLed -> answer(named, isLed));
+        } catch (IllegalStateException e) {
+            return answer(cannotLead(named, e.getMessage()));
+        }
+    }
+
+    private CompletionStage<Response> startElection(Member self) {
+        try {
+            return leadership.becomePrimary().thenApply(isLed -> answer(self, isLed));
+        } catch (ReplicationRefusedException e) {
+            return answer(cannotLead(self, e.getMessage()));
+        }
+    }
+
+    private static Response answer(Member named, boolean isLed) {
+        return isLed ? leads(named) : cannotLead(named, "it did not become primary in time");
+    }
+
+    private static Response leads(Member named) {
+        return Response.ok(Map.of("primary", named.toString()), MediaType.APPLICATION_JSON_TYPE)
+                .build();
+    }
+
+    private static Response cannotLead(Member named, String why) {
+        return Problem.response(ProblemType.CANNOT_LEAD, named + " cannot become primary now: " + why);
+    }
+
+    private static CompletionStage<Response> answer(Response response) {
+        return CompletableFuture.completedFuture(response);
+    }
+}

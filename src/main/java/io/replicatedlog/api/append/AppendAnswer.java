@@ -1,0 +1,55 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.http.ShortBody;
+import io.replicatedlog.primary.PendingAppends.Outcome;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The answer to an append.
+ *
+ * @param offset of the entry, or of the first of several
+ * @param timestamp of the entries, in milliseconds since 1970-01-01 UTC; a repeated append gets the original
+ *     timestamp
+ * @param count of messages; {@code null} unless they were sent as a list
+ * @param w the number of nodes required to acknowledge, including the primary
+ * @param acks how many nodes had stored the messages when this answer was created; 0 if not even the primary had
+ * @param satisfied {@code false} if the append timed out, otherwise {@code null}
+ */
+public record AppendAnswer(long offset, long timestamp, Integer count, int w, int acks, Boolean satisfied) {
+
+    /** The path of the entry at an offset. */
+    static String location(long offset) {
+        return "/api/v1/entries/" + offset;
+    }
+
+    /** Serializes to JSON without binding, which takes a tenth of the time of an append. */
+    public ShortBody toBody() {
+        StringBuilder json = new StringBuilder(96)
+                .append("{\"offset\":")
+                .append(offset)
+                .append(",\"timestamp\":")
+                .append(timestamp);
+        if (count != null) {
+            json.append(",\"count\":").append(count);
+        }
+        json.append(",\"w\":").append(w).append(",\"acks\":").append(acks);
+        if (satisfied != null) {
+            json.append(",\"satisfied\":").append(satisfied);
+        }
+        return new ShortBody(json.append('}').toString().getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /**
+     * @param outcome of the last message
+     * @param count of messages
+     */
+    public static AppendAnswer of(Outcome outcome, long timestamp, int count, boolean isBulk) {
+        return new AppendAnswer(
+                outcome.offset() - (count - 1),
+                timestamp,
+                isBulk ? count : null,
+                outcome.w(),
+                outcome.acks(),
+                outcome.satisfied() ? null : Boolean.FALSE);
+    }
+}

@@ -1,0 +1,97 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.primary.Append;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The conditions of an append, from its headers.
+ *
+ * @param key of {@code Idempotency-Key}; empty if absent
+ * @param since of {@code Idempotency-Since}, which a repeated append sends: the end offset that its client knew
+ *     before the first attempt
+ * @param expectedEnds of {@code If-Match}: the log must end at one of these offsets; empty for any end
+ */
+record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
+
+    /** Printable ASCII. The header's draft requires quotes; most clients omit them. */
+    private static final Pattern KEY = Pattern.compile("\"([ !#-\\[\\]-~]+)\"|([!#-~]+)");
+
+    /**
+     * An entity tag (RFC 9110, section 8.8.3). Weak tags are accepted: proxies weaken the tag of a response that they
+     * compress, but the end offset is the same.
+     */
+    private static final Pattern TAG = Pattern.compile("\\s*(?:W/)?\"([!#-~\\x80-\\xff]*)\"\\s*(?:,|$)");
+
+    private static final Pattern OFFSET = Pattern.compile("[0-9]{1,18}");
+
+    private static final long NO_END = -1;
+
+    /**
+     * Parses the headers, each of which may be absent.
+     *
+     * @throws BadRequestProblem if a header is malformed
+     */
+    static AppendCondition parse(List<String> idempotencyKeys, List<String> idempotencySinces, List<String> ifMatches) {
+        return new AppendCondition(
+                idempotencyKeys.isEmpty() ? "" : key(idempotencyKeys),
+                idempotencySinces.isEmpty()
+                        ? OptionalLong.empty()
+                        : since(idempotencySinces, !idempotencyKeys.isEmpty()),
+                ends(ifMatches));
+    }
+
+    private static String key(List<String> values) {
+        Matcher header = KEY.matcher(values.get(0).strip());
+        if (values.size() == 1 && header.matches()) {
+            String key = header.group(1) != null ? header.group(1) : header.group(2);
+            if (key.length() <= Append.MAX_KEY_LENGTH) {
+                return key;
+            }
+        }
+        throw new BadRequestProblem(
+                ProblemType.INVALID_CONDITION,
+                "Send one Idempotency-Key of 1 to " + Append.MAX_KEY_LENGTH
+                        + " printable ASCII characters, such as a random UUID; in quotes if it has spaces");
+    }
+
+    private static OptionalLong since(List<String> values, boolean hasKey) {
+        String value = values.get(0).strip();
+        if (values.size() > 1 || !hasKey || !OFFSET.matcher(value).matches()) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_CONDITION,
+                    "Send one Idempotency-Since, with an Idempotency-Key: the end offset of the log that you knew before you first"
+                            + " sent this key, such as Idempotency-Since: 17");
+        }
+        return OptionalLong.of(Long.parseLong(value));
+    }
+
+    /** Reads a list of entity tags. A tag that is not an offset matches no end. */
+    static Set<Long> ends(List<String> values) {
+        if (values.isEmpty() || values.size() == 1 && values.get(0).strip().equals("*")) {
+            return Set.of();
+        }
+        String list = String.join(",", values);
+        Set<Long> ends = new LinkedHashSet<>();
+        Matcher tag = TAG.matcher(list);
+        int at = 0;
+        while (tag.find(at) && tag.start() == at) {
+            String end = tag.group(1);
+            ends.add(OFFSET.matcher(end).matches() ? Long.parseLong(end) : NO_END);
+            at = tag.end();
+        }
+        if (at < list.length() || ends.isEmpty()) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_CONDITION,
+                    "If-Match must be the expected end offset of the log in quotes, such as If-Match: \"17\", a list of such"
+                            + " offsets, or * for any");
+        }
+        return ends;
+    }
+}

@@ -1,0 +1,241 @@
+package io.replicatedlog.api.append;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import java.util.Set;
+import io.replicatedlog.api.Forwarder;
+import static io.replicatedlog.primary.ReplicationMeters.described;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.ReplicationBean;
+import io.replicatedlog.api.Forwarder.Answer;
+import io.replicatedlog.api.append.ForwardBatcher.Kind;
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.http.WaitingClients;
+import io.replicatedlog.http.WaitingClients.Client;
+import io.replicatedlog.protocol.Member;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeThreads;
+import jakarta.annotation.PostConstruct;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.net.ConnectException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+import org.eclipse.microprofile.metrics.Counter;
+import org.eclipse.microprofile.metrics.MetricRegistry;
+
+/**
+ * Forwards appends to the present primary, within this node's limits. A waiting request holds only its body and a
+ * connection to the primary.
+ *
+ * <p>Thread-safe. At most {@link NodeConfig.Bounds#maxForwarded} requests are in progress.
+ */
+@ApplicationScoped
+public class AppendForwarder {
+
+    /**
+     * The time after which the next batch is sent, so that an append that waits for an unavailable node does not delay
+     * later ones.
+     */
+    private static final Duration SLOW = Duration.ofMillis(100);
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private ReplicationBean replication;
+
+    @Inject
+    private WaitingClients clients;
+
+    @Inject
+    private MetricRegistry registry;
+
+    @Inject
+    private Shutdown shutdown;
+
+    @Inject
+    private NodeThreads threads;
+
+    @Inject
+    private Forwarder forwarder;
+
+    private ForwardBatcher gathered;
+    private Semaphore places;
+
+    /** A limit of the bytes of bodies; each body is kept until its append is answered. */
+    private Semaphore heap;
+
+    private volatile boolean hasGivenUp;
+    private Counter forwarded;
+
+    /** The requests in progress, by the node that they were sent to. */
+    private final Map<URI, Set<CompletableFuture<?>>> underWay = new ConcurrentHashMap<>();
+
+    /** Creates this bean at startup, so that it observes each new primary and its metric exists from the start. */
+    void start(@Observes Startup startup) {
+        // Observing the event creates the bean.
+    }
+
+    @PostConstruct
+    void open() {
+        forwarded = registry.counter(
+                described("replicatedlog.forwarded.appends", "Append requests that were sent on to the primary"));
+        places = new Semaphore(config.bounds().maxForwarded());
+        long heapBytes =
+                Math.max(config.bounds().maxRequestBytes(), Runtime.getRuntime().maxMemory() / 4);
+        heap = new Semaphore((int) Math.min(heapBytes, Integer.MAX_VALUE));
+        gathered = new ForwardBatcher(
+                (kind, body) -> send(
+                        "/api/v1/append",
+                        Map.of(
+                                HttpHeaders.CONTENT_TYPE,
+                                List.of(MediaType.APPLICATION_JSON),
+                                HttpHeaders.AUTHORIZATION,
+                                kind.authorization()),
+                        body.getBytes(UTF_8)),
+                threads.answers(),
+                config.bounds().maxBatchEntries(),
+                config.bounds().maxRequestBytes(),
+                SLOW);
+        replication.whenPrimaryChanges(this::giveUpFormerPrimaries);
+    }
+
+    /**
+     * Ends forwarding because the node stops. Most answers arrive within moments; the outcome of the other appends is
+     * unknown.
+     *
+     * @param waitMs the longest wait for the primary's answers, in milliseconds
+     */
+    public void stop(long waitMs) throws InterruptedException {
+        try {
+            places.tryAcquire(config.bounds().maxForwarded(), waitMs, MILLISECONDS);
+        } finally {
+            hasGivenUp = true;
+            cancelAllExcept(null);
+        }
+    }
+
+    /**
+     * Forwards an append to the primary. The request is cancelled if another node becomes primary or the client
+     * disconnects.
+     *
+     * @param path and query of the request
+     * @param headers that the primary needs, with their values
+     */
+    CompletionStage<Response> append(String path, Map<String, List<String>> headers, byte[] body, Client from) {
+        return append(from, body.length, () -> send(path, headers, body));
+    }
+
+    /**
+     * Forwards an append of one message to the primary, in one request with others that have the same options.
+     *
+     * @param authorization the header's values
+     */
+    CompletionStage<Response> append(List<String> authorization, SimpleAppend append, Client from) {
+        return append(
+                from,
+                append.message().length(),
+                () -> gathered.append(new Kind(authorization, append.options()), append));
+    }
+
+    private CompletionStage<Response> append(Client from, int bytes, Supplier<CompletableFuture<Answer>> send) {
+        if (shutdown.isStopping()) {
+            throw Shutdown.refusal();
+        }
+        if (!places.tryAcquire()) {
+            return CompletableFuture.completedFuture(
+                    Problem.response(
+                            ProblemType.TOO_MANY_WAITING,
+                            config.bounds().maxForwarded()
+                                    + " appends are being forwarded to the primary, the limit of this node (replicatedlog.max-forwarded);"
+                                    + " send this one to the primary itself (GET /api/v1/cluster names it), or try again later"));
+        }
+        if (!heap.tryAcquire(bytes)) {
+            places.release();
+            return CompletableFuture.completedFuture(Problem.response(
+                    ProblemType.OVERLOADED,
+                    "This node has no free memory to forward appends; send this one to the primary itself"
+                            + " (GET /api/v1/cluster names it), or try again later"));
+        }
+        forwarded.inc();
+        return holding(() -> giveBack(bytes), () -> {
+                    CompletableFuture<Answer> answer = send.get();
+                    clients.watch(from, answer, () -> answer.cancel(true));
+                    return answer;
+                })
+                .handle((done, failure) -> Forwarder.response("The primary", done, failure));
+    }
+
+    /**
+     * Makes a request that has acquired resources.
+     *
+     * @param giveBack releases them; runs once, when the request has ended or could not start
+     */
+    static <T> CompletableFuture<T> holding(Runnable giveBack, Supplier<CompletableFuture<T>> request) {
+        CompletableFuture<T> answer;
+        try {
+            answer = request.get();
+        } catch (RuntimeException | Error e) { // an Error too: the system may have no free thread
+            giveBack.run();
+            throw e;
+        }
+        return answer.whenComplete((done, failure) -> giveBack.run());
+    }
+
+    private void giveBack(int bytes) {
+        heap.release(bytes);
+        places.release();
+    }
+
+    /**
+     * Sends an append to the current primary. The request is cancelled if another node becomes primary, or if the
+     * returned answer is cancelled.
+     */
+    private CompletableFuture<Answer> send(String path, Map<String, List<String>> headers, byte[] body) {
+        Optional<URI> leader = leadership.primary().map(Member::url).filter(url -> !url.equals(config.url()));
+        if (leader.isEmpty() || hasGivenUp) {
+            return CompletableFuture.failedFuture(
+                    new ConnectException("no other node is the primary, or this node is stopping"));
+        }
+        URI primary = leader.get();
+        CompletableFuture<Answer> answer = forwarder.send(primary, "POST", path, headers, body);
+        Set<CompletableFuture<?>> toPrimary = underWay.computeIfAbsent(primary, any -> ConcurrentHashMap.newKeySet());
+        toPrimary.add(answer);
+        answer.whenComplete((done, failure) -> toPrimary.remove(answer));
+        giveUpFormerPrimaries(); // the primary may have changed meanwhile
+        return answer;
+    }
+
+    /** Cancels requests to former primaries, which may never answer them. */
+    private void giveUpFormerPrimaries() {
+        leadership.primary().map(Member::url).ifPresent(this::cancelAllExcept);
+    }
+
+    private void cancelAllExcept(URI primary) {
+        underWay.forEach((sentTo, requests) -> {
+            if (!sentTo.equals(primary)) {
+                List.copyOf(requests).forEach(request -> request.cancel(true));
+            }
+        });
+    }
+}

@@ -1,0 +1,123 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.ProblemMapper;
+import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.WaitingClients;
+import io.replicatedlog.http.WaitingClients.Client;
+import io.replicatedlog.primary.AcceptedAppend;
+import io.replicatedlog.primary.Append;
+import io.replicatedlog.primary.PendingAppends.Outcome;
+import io.replicatedlog.protocol.Members;
+import io.replicatedlog.tracing.Tracing;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** Appends the messages of a request if this node is the primary, or forwards the request to it. Thread-safe. */
+@ApplicationScoped
+class Appends {
+
+    @Inject
+    private RequestBodies bodies;
+
+    @Inject
+    private ReplicatedLogNode node;
+
+    @Inject
+    private SecondaryAppends secondary;
+
+    @Inject
+    private AppendMeters meters;
+
+    @Inject
+    private WaitingClients clients;
+
+    /**
+     * The parts of a request that are the same for each form of its body.
+     *
+     * @param stream the name in the URL; empty if there is none
+     * @param redirects whether a node that is not the primary answers with a redirect
+     */
+    record Request(UriInfo uri, HttpHeaders headers, HttpServletRequest http, String stream, boolean redirects) {}
+
+    /**
+     * Answers an append.
+     *
+     * @param parse makes an append of a body and the number of members
+     */
+    CompletionStage<Response> append(
+            Request request,
+            Supplier<AppendCondition> condition,
+            InputStream body,
+            BiFunction<byte[], Integer, AppendRequest> parse)
+            throws IOException {
+        boolean isForwarded = request.headers().getHeaderString(Forwarder.FORWARDED) != null;
+        Client client = Client.of(request.http());
+        Optional<Members> members = node.primaryLog().members(); // empty unless this node is the primary
+        CompletionStage<Response> answered;
+        try {
+            if (members.isPresent()) {
+                int nodes = members.get().list().size();
+                AppendCondition conditions = condition.get();
+                SpanContext trace = Tracing.current(); // of this thread; the body may be read on another one
+                answered = bodies.read(body, bytes -> parse.apply(bytes, nodes))
+                        .thenCompose(read -> append(read, conditions, trace, client));
+            } else {
+                answered = secondary.append(request, isForwarded, body, client);
+            }
+        } catch (BadRequestProblem e) {
+            answered = CompletableFuture.failedFuture(e);
+        }
+        return answered.handle((answer, failure) -> {
+            Response response = failure == null ? answer : ProblemMapper.answer(failure);
+            return isForwarded ? response : meters.answered(response); // counted by the node that the client called
+        });
+    }
+
+    private CompletionStage<Response> append(
+            AppendRequest read, AppendCondition condition, SpanContext trace, Client client) {
+        // The lambda below must not refer to the messages, or a waiting request would keep them in memory.
+        int count = read.messages().size();
+        boolean isBulk = read.isBulk();
+        Append append = new Append(
+                condition.key(),
+                condition.since(),
+                read.messages(),
+                read.streams(),
+                read.w(),
+                condition.expectedEnds(),
+                trace);
+        long startNs = System.nanoTime();
+        AcceptedAppend accepted = node.append(append, read.timeoutMs());
+        clients.watch(client, accepted.outcome(), () -> node.pending().leave(accepted.outcome()));
+        return accepted.outcome().thenApply(outcome -> {
+            meters.waited(outcome.w(), System.nanoTime() - startNs);
+            return answer(outcome, accepted.timestamp(), count, isBulk);
+        });
+    }
+
+    private static Response answer(Outcome outcome, long timestamp, int count, boolean isBulk) {
+        Response.ResponseBuilder answer = outcome.satisfied()
+                ? Response.ok()
+                : Response.accepted().location(URI.create(AppendAnswer.location(outcome.offset())));
+        return answer.type(MediaType.APPLICATION_JSON_TYPE)
+                .entity(AppendAnswer.of(outcome, timestamp, count, isBulk).toBody())
+                .build();
+    }
+}

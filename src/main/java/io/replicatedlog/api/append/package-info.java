@@ -1,0 +1,2 @@
+/** The routes that append, their body formats, and the forwarding of appends to the primary. */
+package io.replicatedlog.api.append;

@@ -1,0 +1,219 @@
+package io.replicatedlog.api.peer;
+
+import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.FromNodes;
+import io.replicatedlog.election.Leadership;
+import io.replicatedlog.election.LinearizableReads;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Query;
+import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.log.CorruptRecordException;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.CertificateWatch;
+import io.replicatedlog.protocol.LogPosition;
+import io.replicatedlog.protocol.NotAcknowledgedException;
+import io.replicatedlog.protocol.WireJson;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.secondary.Receiver;
+import io.replicatedlog.secondary.Replica;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** {@code /api/v1/internal}: calls between nodes, for replication, elections and repair. */
+@Path("/v1/internal")
+@FromNodes
+@ApplicationScoped
+public class ReplicateResource {
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private RequestBodies bodies;
+
+    @Inject
+    private Replica replica;
+
+    @Inject
+    private Receiver receiver;
+
+    @Inject
+    private Leadership leadership;
+
+    @Inject
+    private LinearizableReads linearizable;
+
+    @Inject
+    private CertificateWatch certificate;
+
+    @POST
+    @Path("/replicate")
+    @Consumes(Batch.MEDIA_TYPE)
+    public CompletionStage<Response> batch(InputStream body) throws IOException {
+        return bodies.readRecords(body, ReplicateResource::batch)
+                .thenApply(batch -> acknowledge(receiver.receive(batch)))
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    static Batch batch(byte[] body) {
+        try {
+            return Batch.decode(body);
+        } catch (CorruptRecordException e) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "The batch is corrupt: " + e.getMessage());
+        }
+    }
+
+    @POST
+    @Path("/replicate")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> entries(InputStream body) throws IOException {
+        return bodies.readCall(body, bytes -> ReplicateRequest.parse(bytes, NodeConfig.MAX_MESSAGE_BYTES))
+                .thenApply(this::entries)
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    private Response entries(ReplicateRequest request) {
+        long followed = replica.status()
+                .currentEpoch()
+                .map(currentEpoch -> currentEpoch.number())
+                .orElse(0L);
+        return acknowledge(receiver.receive(request.sender(), request.entries(followed)));
+    }
+
+    // The paths /promise, /question and /stand have the names of earlier versions, for rolling upgrades.
+
+    /** A vote request. The answer is this node's position: {@link WireJson}. */
+    @POST
+    @Path("/promise")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> vote(InputStream body) throws IOException {
+        return bodies.readCall(body, bytes -> understood(bytes, WireJson::voteRequest))
+                .thenApply(request -> position(replica.vote(request)))
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    /**
+     * A pre-vote request: whether this node would vote for the caller. The answer is this node's position:
+     * {@link WireJson}. Nodes also use it to find out whether this one can be called. So it fails with an expired
+     * certificate, as it would on a new connection.
+     */
+    @POST
+    @Path("/question")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> preVote(InputStream body) throws IOException {
+        if (certificate.hasExpired()) {
+            throw new BadRequestProblem(ProblemType.NOT_READY, "The TLS certificate of this node has expired");
+        }
+        return bodies.readCall(body, bytes -> understood(bytes, WireJson::preVoteRequest))
+                .thenApply(request -> position(leadership.answerPreVote(request)))
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    /** A transfer of leadership: the primary of the epoch in the body asks this node to start an election. */
+    @POST
+    @Path("/stand")
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> startElection(InputStream body) throws IOException {
+        return bodies.readCall(body, bytes -> understood(bytes, WireJson::currentEpoch))
+                .thenApply(currentEpoch -> {
+                    leadership.startElection(Optional.of(currentEpoch));
+                    return Response.ok("{}", MediaType.APPLICATION_JSON_TYPE).build();
+                })
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    /** The read index of the primary, up to which a linearizable read must return entries: {@link WireJson}. */
+    @POST
+    @Path("/read-index")
+    public CompletionStage<Response> readIndex() {
+        return linearizable
+                .index()
+                .thenApply(index -> Response.ok(WireJson.write(index).toString(), MediaType.APPLICATION_JSON_TYPE)
+                        .build())
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    private static Response position(LogPosition position) {
+        return Response.ok(WireJson.write(position).toString(), MediaType.APPLICATION_JSON_TYPE)
+                .build();
+    }
+
+    private static <T> T understood(byte[] body, Function<byte[], T> read) {
+        try {
+            return read.apply(body);
+        } catch (NotAcknowledgedException e) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "Invalid request: " + e.getMessage());
+        }
+    }
+
+    /** Committed records, for a node that repairs its own log. */
+    @GET
+    @Path("/committed")
+    public Response committed(
+            @QueryParam("log") String log,
+            @QueryParam("from") String from,
+            @QueryParam("previousEpoch") String previousEpoch,
+            @QueryParam("maxBytes") String maxBytes) {
+        return records(replica.committed(
+                uuid(log),
+                Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
+                Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
+                bytes(maxBytes)));
+    }
+
+    /** The requested size, limited to what this node sends in one call. */
+    private int bytes(String asked) {
+        int most = config.bounds().maxBatchBytes();
+        return (int) Math.min(most, Query.number("maxBytes", asked, most, 1, Integer.MAX_VALUE));
+    }
+
+    private static UUID uuid(String log) {
+        try {
+            return UUID.fromString(Objects.requireNonNullElse(log, ""));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"log\" must be the UUID of a log");
+        }
+    }
+
+    @GET
+    @Path("/records")
+    public Response records(
+            @QueryParam("from") String from,
+            @QueryParam("previousEpoch") String previousEpoch,
+            @QueryParam("maxBytes") String maxBytes) {
+        return records(replica.read(
+                Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
+                Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
+                bytes(maxBytes)));
+    }
+
+    private static Response records(Records found) {
+        ByteBuffer records = found.bytes();
+        byte[] body = new byte[records.remaining()];
+        records.get(body);
+        return Response.ok(body, Batch.RECORDS_MEDIA_TYPE).build();
+    }
+
+    static Response acknowledge(Acknowledgement acknowledgement) {
+        return Response.ok(WireJson.write(acknowledgement), MediaType.APPLICATION_JSON_TYPE)
+                .build();
+    }
+}

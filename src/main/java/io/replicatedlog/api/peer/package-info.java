@@ -1,0 +1,2 @@
+/** The routes that only other nodes call. */
+package io.replicatedlog.api.peer;

@@ -1,0 +1,142 @@
+package io.replicatedlog.api.read;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.logging.Level.FINE;
+
+import io.replicatedlog.runtime.Clock;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.logging.Logger;
+
+/**
+ * Sends events to one client as server-sent events. Uses a thread only while it sends. A text without an entry follows after each
+ * {@value #HEARTBEAT_MS} ms of silence, to detect a disconnected client; the first one is sent at once and confirms the connection. The
+ * stream ends when the node has been cut off from the cluster for more than {@value #CUT_OFF_MS} ms, because it would miss new entries.
+ *
+ * <p>Not thread-safe: runs do not overlap.
+ */
+final class EventStream implements Runnable {
+
+    private static final Logger LOG = Logger.getLogger(EventStream.class.getName());
+
+    private static final long HEARTBEAT_MS = 5_000;
+
+    private static final long CUT_OFF_MS = 10_000;
+
+    /** The delay after which a client reconnects, in milliseconds. */
+    private static final int RETRY_MS = 1_000;
+
+    private final EventCursor cursor;
+    private final Node node;
+    private final Clock clock;
+    private final long untilMs;
+    private final OutputStream client;
+    private final Executor executor;
+    private final Runnable whenOver;
+
+    /** The time when the node was first seen to be cut off; empty while it is connected. */
+    private OptionalLong cutOffMs = OptionalLong.empty();
+
+    /**
+     * The state of the node that ends a stream.
+     *
+     * @param isStopping whether the node ends all streams
+     * @param hasPrimary whether the node receives heartbeats from a primary, or is a primary with a quorum; otherwise it
+     *     is cut off
+     */
+    record Node(BooleanSupplier isStopping, BooleanSupplier hasPrimary) {}
+
+    /**
+     * @param untilMs the end of the stream, on the clock
+     * @param client may block; a failure ends the stream
+     * @param whenOver runs once, when the stream ends
+     */
+    EventStream(
+            EventCursor cursor,
+            Node node,
+            Clock clock,
+            long untilMs,
+            OutputStream client,
+            Executor executor,
+            Runnable whenOver) {
+        this.cursor = cursor;
+        this.node = node;
+        this.clock = clock;
+        this.untilMs = untilMs;
+        this.client = client;
+        this.executor = executor;
+        this.whenOver = whenOver;
+    }
+
+    /** Starts the stream. */
+    @Override
+    public void run() {
+        run(() -> {
+            cursor.start();
+            send("retry: " + RETRY_MS + "\n" + cursor.idle());
+            return sendAll(false);
+        });
+    }
+
+    /**
+     * Sends all available events, then waits for more without a thread.
+     *
+     * @param isSilent whether the client has received nothing for a while
+     * @return whether the stream is waiting; if not, it has ended
+     */
+    private boolean sendAll(boolean isSilent) throws IOException {
+        boolean mustSend = isSilent;
+        while (!node.isStopping().getAsBoolean() && clock.nowMs() < untilMs) {
+            Optional<String> events = cursor.next();
+            if (events.isPresent()) {
+                send(events.get());
+                mustSend = false;
+                continue;
+            }
+            if (mustSend) {
+                send(cursor.idle());
+            }
+            if (isCutOffForLong()) {
+                return false;
+            }
+            cursor.await()
+                    .completeOnTimeout(null, Math.min(HEARTBEAT_MS, untilMs - clock.nowMs()), MILLISECONDS)
+                    .thenRunAsync(() -> run(() -> sendAll(true)), executor);
+            return true;
+        }
+        return false;
+    }
+
+    private boolean isCutOffForLong() {
+        long nowMs = clock.nowMs();
+        cutOffMs = node.hasPrimary().getAsBoolean() ? OptionalLong.empty() : OptionalLong.of(cutOffMs.orElse(nowMs));
+        return cutOffMs.isPresent() && nowMs - cutOffMs.getAsLong() > CUT_OFF_MS;
+    }
+
+    /** A part of the stream; returns whether the stream continues. */
+    private interface Step {
+        boolean run() throws IOException;
+    }
+
+    private void run(Step step) {
+        boolean goesOn = false;
+        try {
+            goesOn = step.run();
+        } catch (IOException | RuntimeException e) {
+            LOG.log(FINE, "An event stream failed", e);
+        }
+        if (!goesOn) {
+            whenOver.run();
+        }
+    }
+
+    private void send(String events) throws IOException {
+        client.write(events.getBytes(UTF_8));
+        client.flush();
+    }
+}

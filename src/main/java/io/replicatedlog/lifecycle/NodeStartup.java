@@ -1,0 +1,89 @@
+package io.replicatedlog.lifecycle;
+
+import io.replicatedlog.ReplicationBean;
+import static jakarta.interceptor.Interceptor.Priority.LIBRARY_BEFORE;
+
+import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.log.StorageException;
+import io.replicatedlog.runtime.ConfigurationException;
+import io.replicatedlog.runtime.FileLimit;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.Settings;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.Instance;
+import jakarta.inject.Inject;
+import java.util.logging.Logger;
+import org.eclipse.microprofile.config.Config;
+
+/** Starts this node, or stops the server if the configuration is wrong. */
+@ApplicationScoped
+public class NodeStartup {
+
+    private static final Logger LOG = Logger.getLogger(NodeStartup.class.getName());
+
+    /** The exit status of a node that was configured wrongly, after EX_CONFIG of sysexits.h. */
+    private static final int WRONG_CONFIGURATION = 78;
+
+    /** The exit status of a node whose storage cannot be used, after EX_IOERR of sysexits.h. */
+    private static final int UNUSABLE_STORAGE = 74;
+
+    @Inject
+    private Config settings;
+
+    @Inject
+    private Instance<NodeConfig> configured;
+
+    @Inject
+    private ReplicationBean replication;
+
+    @Inject
+    private NodeStop stop;
+
+    void start(@Observes @Priority(LIBRARY_BEFORE) Startup startup) {
+        try {
+            start(StartChecks.checked(Settings.of(settings), configured::get));
+        } catch (RuntimeException e) {
+            // The container wraps what a bean throws while it is made, each kind of bean in another way.
+            Throwable cause = e;
+            while (cause != null && !(cause instanceof ConfigurationException || cause instanceof StorageException)) {
+                cause = cause.getCause();
+            }
+            if (cause == null) {
+                throw e;
+            }
+            refuse(cause);
+        }
+    }
+
+    private void start(NodeConfig config) {
+        LOG.info("Node starts: " + config);
+        if (!config.isAlone() && config.access().clusterSecret().isEmpty()) {
+            LOG.warning("Calls between nodes are open to everybody: set replicatedlog.cluster-secret on every node");
+        }
+        int nodes = config.members().size();
+        if (nodes > 0 && nodes % 2 == 0) {
+            int lost = nodes - Quorum.majority(nodes);
+            LOG.info(nodes + " nodes survive the loss of " + lost + ", as " + (nodes - 1)
+                    + " would: an odd number is enough");
+        }
+        FileLimit.warning(config.bounds().maxConnections()).ifPresent(LOG::warning);
+        replication.start();
+        stop.register();
+    }
+
+    /**
+     * Ends the process at once, so that the reason is its last line: an orderly stop of the server writes many more. The node has
+     * accepted no request yet.
+     */
+    private static void refuse(Throwable why) {
+        boolean isConfiguration = why instanceof ConfigurationException;
+        LOG.severe((isConfiguration
+                        ? "Node stops, its configuration is wrong: "
+                        : "Node stops, its storage cannot be used: ")
+                + why.getMessage());
+        Runtime.getRuntime().halt(isConfiguration ? WRONG_CONFIGURATION : UNUSABLE_STORAGE);
+    }
+}

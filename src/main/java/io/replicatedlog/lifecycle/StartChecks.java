@@ -1,0 +1,37 @@
+package io.replicatedlog.lifecycle;
+
+import io.replicatedlog.protocol.TlsStores;
+import io.replicatedlog.runtime.AccessFiles;
+import io.replicatedlog.runtime.ConfigurationException;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.Ports;
+import io.replicatedlog.runtime.Settings;
+import java.util.function.Supplier;
+
+/** Checks the files and ports that settings name, before the node opens its log or calls other nodes. */
+public final class StartChecks {
+
+    /** Set once the ports are checked. If the application starts again in the same process, the server itself has them. */
+    private static final String HAS_PORTS = "io.replicatedlog.ports-checked";
+
+    private StartChecks() {}
+
+    /**
+     * @param reader reads the configuration, which depends on files that are checked first
+     * @throws ConfigurationException if the node would run unprotected or unreachable
+     */
+    public static NodeConfig checked(Settings settings, Supplier<NodeConfig> reader) {
+        AccessFiles.checkVariables(settings);
+        NodeConfig config = reader.get();
+        if (config.access().clientAuthentication()) {
+            AccessFiles.checkTokenKey(settings);
+        }
+        if (config.access().tls()) {
+            new TlsStores(settings).check();
+        }
+        if (System.setProperty(HAS_PORTS, "true") == null) {
+            Ports.check(settings, config.access().tls());
+        }
+        return config;
+    }
+}

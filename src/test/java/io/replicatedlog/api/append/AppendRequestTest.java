@@ -1,0 +1,359 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.api.read.EntryJson;
+import static io.replicatedlog.http.Requests.refuses;
+import static io.replicatedlog.http.Requests.utf8;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Requests;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeConfigReader;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AppendRequestTest {
+
+    private static final NodeConfig CONFIG = Requests.config();
+    private static final int NODES = 3;
+
+    @Test
+    void shouldUseTheDefaultsForAMessageWithoutOptions() {
+        AppendRequest request = parse("{\"message\":\"hello\"}");
+
+        assertThat(texts(request)).containsExactly("hello");
+        assertThat(request.isBulk()).isFalse();
+        assertThat(request.w()).isEqualTo(WriteQuorum.majority(3));
+        assertThat(request.timeoutMs()).isEmpty();
+    }
+
+    @Test
+    void shouldReadAllOptions() {
+        AppendRequest request = parse(" {\"timeoutMs\":3000,\r\n\t\"w\":3,\"message\":\"hello\"} \n");
+
+        assertThat(texts(request)).containsExactly("hello");
+        assertThat(request.w()).isEqualTo(new WriteQuorum(3));
+        assertThat(request.timeoutMs()).hasValue(3_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"all,3", "1,1", "3,3", "+3,3"})
+    void shouldUseTheConfiguredDefaultWriteConcern(String configured, int nodes) {
+        NodeConfig config = config(configured);
+
+        assertThat(AppendRequest.parse(utf8("{\"message\":\"a\"}"), config, NODES)
+                        .w()
+                        .nodes())
+                .isEqualTo(nodes);
+    }
+
+    /** The members may differ from the configured ones. */
+    @Test
+    void shouldCountTheCurrentMembers() {
+        byte[] all = utf8("{\"message\":\"a\",\"w\":\"all\"}");
+        byte[] five = utf8("{\"message\":\"a\",\"w\":5}");
+        byte[] byDefault = utf8("{\"message\":\"a\"}");
+
+        assertThat(AppendRequest.parse(all, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
+        assertThat(AppendRequest.parse(five, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
+        assertThat(AppendRequest.parse(byDefault, CONFIG, 5).w()).isEqualTo(WriteQuorum.majority(5));
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> AppendRequest.parse(five, CONFIG, 4));
+        assertThat(AppendRequest.parseLines(utf8("\"a\""), "5", null, CONFIG, 5).w())
+                .isEqualTo(new WriteQuorum(5));
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> AppendRequest.parseLines(utf8("\"a\""), "5", null, CONFIG, 4));
+    }
+
+    /** The client named no write concern, so the request must not fail because an operator has removed a member. */
+    @Test
+    void shouldCapTheDefaultWriteConcernAtTheNumberOfMembers() {
+        NodeConfig config = config("3");
+        byte[] append = utf8("{\"message\":\"a\"}");
+
+        assertThat(AppendRequest.parse(append, config, 2).w()).isEqualTo(new WriteQuorum(2));
+        assertThat(AppendRequest.parseLines(utf8("\"a\""), null, null, config, 1)
+                        .w())
+                .isEqualTo(new WriteQuorum(1));
+        assertThat(AppendRequest.parse(append, config, 5).w()).isEqualTo(new WriteQuorum(3));
+        refuses(
+                ProblemType.INVALID_WRITE_CONCERN,
+                () -> AppendRequest.parse(utf8("{\"message\":\"a\",\"w\":3}"), config, 2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,1", "2,2", "3,3", "'\"majority\"',2", "'\"all\"',3"})
+    void shouldAcceptEveryWriteConcern(String w, int nodes) {
+        assertThat(parse("{\"message\":\"a\",\"w\":" + w + "}").w().nodes()).isEqualTo(nodes);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0",
+                "-1",
+                "-0",
+                "4",
+                "1099511627776",
+                "4294967297",
+                "18446744073709551617",
+                "2.5",
+                "2.0",
+                "2e0",
+                "1e999999999",
+                "\"most\"",
+                "\"2\"",
+                "\"\"",
+                "\"ALL\"",
+                "[1]",
+                "[]",
+                "{}",
+                "{\"w\":1}",
+                "null",
+                "true"
+            })
+    void shouldRefuseAnInvalidWriteConcern(String w) {
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> parse("{\"message\":\"a\",\"w\":" + w + "}"));
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> parse("{\"w\":" + w + ",\"message\":\"a\"}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 3_000, Requests.MAX_WAIT_MS})
+    void shouldAcceptATimeoutWithinItsBounds(int timeoutMs) {
+        assertThat(parse("{\"message\":\"a\",\"timeoutMs\":" + timeoutMs + "}").timeoutMs())
+                .hasValue(timeoutMs);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"-1", "60001", "4294967296", "1e3", "1.5", "99999999999999999999", "\"3000\"", "null", "[]", "{}"
+            })
+    void shouldRefuseAnInvalidTimeout(String timeoutMs) {
+        refuses(ProblemType.INVALID_TIMEOUT, () -> parse("{\"message\":\"a\",\"timeoutMs\":" + timeoutMs + "}"));
+    }
+
+    @Test
+    void shouldAcceptAnyTextUnchanged() {
+        assertThat(message("\"\"")).isEmpty();
+        assertThat(message("\"\\u0000\"")).isEqualTo("\u0000");
+        assertThat(message("\"say \\\"hi\\\" \\\\ \\/ \\b\\f\\n\\r\\t\"")).isEqualTo("say \"hi\" \\ / \b\f\n\r\t");
+        assertThat(message("\"\ud83d\ude00 gr\u00fc\u00df\"")).isEqualTo("\ud83d\ude00 gr\u00fc\u00df");
+        assertThat(message("\"\\ud83d\\uDE00\"")).isEqualTo("\ud83d\ude00");
+        assertThat(message("\" \u2028\ufeff\uffff \"")).isEqualTo(" \u2028\ufeff\uffff ");
+        assertThat(message("\"" + "x".repeat(500_000) + "\"")).hasSize(500_000).containsOnlyOnce("x".repeat(500_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"null", "1", "1.5", "true", "[]", "[\"a\"]", "{}", "{\"a\":1}"})
+    void shouldRefuseAMessageThatIsNoText(String message) {
+        refuses(ProblemType.INVALID_MESSAGE, () -> message(message));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\\ud83d", "\\ude00", "a\\ud83d", "\\ud83dx", "\\ude00\\ud83d", "\\ud83d\\ud83d\\ude00"})
+    void shouldRefuseHalfOfASurrogatePair(String text) {
+        refuses(ProblemType.INVALID_MESSAGE, () -> message("\"" + text + "\""));
+    }
+
+    @Test
+    void shouldMeasureAMessageInBytesOfUtf8() {
+        int max = Requests.MAX_MESSAGE_BYTES;
+        for (String character : new String[] {"x", "\u00fc", "\u20ac", "\ud83d\ude00"}) {
+            String fits = character.repeat(max / utf8(character).length);
+
+            assertThat(message("\"" + fits + "\"")).isEqualTo(fits);
+            refuses(ProblemType.TOO_LARGE, () -> message("\"" + fits + "x\""));
+        }
+    }
+
+    /** A client would believe that an ignored option was applied, or that an ignored member was stored. */
+    @ParameterizedTest
+    @ValueSource(strings = {"W", "timeout", "idempotencyKey", "user", ""})
+    void shouldRefuseUnknownMembers(String member) {
+        assertThatThrownBy(() -> parse("{\"message\":\"a\",\"" + member + "\":3}"))
+                .isInstanceOfSatisfying(
+                        BadRequestProblem.class,
+                        refused -> assertThat(refused.type()).isEqualTo(ProblemType.BAD_REQUEST))
+                .hasMessageStartingWith("Unknown parameter \"" + member + "\": ")
+                .hasMessageContaining("timeoutMs");
+        assertThatThrownBy(() -> lines("{\"message\":\"a\",\"" + member + "\":3}", null, null))
+                .hasMessageStartingWith("Line 1: Unknown parameter \"" + member + "\": ");
+    }
+
+    @Test
+    void shouldAcceptTheLinesThatAnotherLogReturned() {
+        String entry = EntryJson.of(new Entry(17, 3, 1_000, "", "copied"));
+
+        assertThat(texts(lines(entry, null, null))).containsExactly("copied");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"message\":\"a\",\"message\":\"a\"}",
+                "{\"message\":\"a\",\"w\":1,\"w\":1}",
+                "{\"message\":\"a\",\"x\":1,\"x\":2}",
+                "{\"message\":\"a\",\"\\u006dessage\":\"b\"}"
+            })
+    void shouldRefuseAMemberThatComesTwice(String body) {
+        refuses(ProblemType.BAD_REQUEST, () -> parse(body));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{'message':'a',} | Invalid JSON at column 16: ",
+                "{/*why*/'message':'a'} | Invalid JSON at column 2: ",
+                "{'message':'a','w':Infinity} | Invalid JSON at column 20: ",
+                "{N'message':'a'N'w':1} | Invalid JSON at line 3, column 3: ",
+                "{'messages':['a']}} | Invalid JSON at column 19: ",
+                "{'message':'a' | Incomplete JSON: "
+            })
+    void shouldNameThePlaceOfInvalidJson(String body, String place) {
+        assertThatThrownBy(() -> parse(body.replace('\'', '"').replace('N', '\n')))
+                .hasMessageStartingWith(place);
+    }
+
+    /** Editors and shells write them. */
+    @Test
+    void shouldSkipByteOrderMarks() {
+        assertThat(texts(parse("\ufeff{\"message\":\"a\"}"))).containsExactly("a");
+        assertThat(texts(parse("\ufeff{\"messages\":[\"a\",\"\ufeffb\"]}"))).containsExactly("a", "\ufeffb");
+        assertThat(texts(lines("\ufeff\"a\"\n\ufeff{\"message\":\"b\"}\r\n\ufeff\n", null, null)))
+                .as("files that were joined, and an empty one")
+                .containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldNameUtf16() {
+        for (Charset encoding : List.of(StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE)) {
+            byte[] body = "\ufeff{\"message\":\"a\"}".getBytes(encoding);
+            assertThatThrownBy(() -> AppendRequest.parse(body, CONFIG, NODES)).hasMessageContaining("UTF-16");
+        }
+    }
+
+    @Test
+    void shouldAcceptSeveralMessages() {
+        AppendRequest request = parse("{\"w\":3,\"messages\":[\"a\",\"\",\"gr\u00fc\u00df\"]}");
+
+        assertThat(texts(request)).containsExactly("a", "", "gr\u00fc\u00df");
+        assertThat(request.isBulk()).isTrue();
+        assertThat(request.w()).isEqualTo(new WriteQuorum(3));
+        assertThat(parse("{\"messages\":[\"one\"]}").isBulk()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{\"w\":1}",
+                "{\"messages\":[]}",
+                "{\"messages\":null}",
+                "{\"messages\":\"a\"}",
+                "{\"messages\":[\"a\",1]}",
+                "{\"messages\":[[\"a\"]]}",
+                "{\"messages\":[{\"message\":\"a\"}]}",
+                "{\"messages\":[\"a\"],\"message\":\"b\"}",
+                "{\"message\":\"b\",\"messages\":[\"a\"]}"
+            })
+    void shouldRefuseABodyWithoutMessages(String body) {
+        refuses(ProblemType.INVALID_MESSAGE, () -> parse(body));
+    }
+
+    @Test
+    void shouldAcceptAMessageOnEachLine() {
+        AppendRequest request = lines("\"a\"\n{\"message\":\"b\"}\r\n\n \t\n  \"c\\nd\"", "3", "30");
+
+        assertThat(texts(request)).containsExactly("a", "b", "c\nd");
+        assertThat(request.isBulk()).isTrue();
+        assertThat(request.w()).isEqualTo(new WriteQuorum(3));
+        assertThat(request.timeoutMs()).hasValue(30);
+        assertThat(lines("\"a\"\n", "all", null).w()).isEqualTo(new WriteQuorum(3));
+        assertThat(lines("\"a\"\n", null, null).w()).isEqualTo(WriteQuorum.majority(3));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "BAD_REQUEST | hello",
+                "BAD_REQUEST | \"a\" \"b\"",
+                "BAD_REQUEST | {\"message\":\"a\",\"w\":3}",
+                "BAD_REQUEST | {\"message\":\"a\",\"timeoutMs\":3}",
+                "BAD_REQUEST | {\"messages\":[\"a\"]}",
+                "BAD_REQUEST | \"a",
+                "BAD_REQUEST | {\"message\":\"a\"",
+                "BAD_REQUEST | {\"message\":\"a\",\"message\":\"b\"}",
+                "INVALID_MESSAGE | 1",
+                "INVALID_MESSAGE | [\"a\"]",
+                "INVALID_MESSAGE | {}",
+                "INVALID_MESSAGE | {\"message\":null}",
+                "INVALID_MESSAGE | \"\\ud83d\""
+            })
+    void shouldNameTheInvalidLine(ProblemType type, String line) {
+        assertThatThrownBy(() -> lines("\"good\"\n\n" + line + "\n\"good\"\n", null, null))
+                .isInstanceOfSatisfying(BadRequestProblem.class, refused -> {
+                    assertThat(refused.type()).isEqualTo(type);
+                    assertThat(refused).hasMessageStartingWith("Line 3: ");
+                });
+    }
+
+    @Test
+    void shouldRefuseInvalidUtf8AndTooManyLines() {
+        byte[] wrong = utf8("\"a\"\n\"..\"\n");
+        wrong[5] = (byte) 0xff;
+        refuses(ProblemType.BAD_REQUEST, () -> AppendRequest.parseLines(wrong, null, null, CONFIG, NODES));
+        refuses(ProblemType.INVALID_MESSAGE, () -> lines("\n \n", null, null));
+        int most = CONFIG.bounds().maxBatchEntries();
+        assertThat(texts(lines("\"\"\n".repeat(most), null, null))).hasSize(most);
+        refuses(ProblemType.TOO_LARGE, () -> lines("\"\"\n".repeat(most + 1), null, null));
+        refuses(ProblemType.TOO_LARGE, () -> parse("{\"messages\":[" + "\"\",".repeat(most) + "\"\"]}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "0", "4", "-1", "most", "2.0", "99999999999"})
+    void shouldRefuseAnInvalidWriteConcernOfLines(String w) {
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> lines("\"a\"", w, null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-1", "60001", "1e3", "99999999999"})
+    void shouldRefuseAnInvalidTimeoutOfLines(String timeoutMs) {
+        refuses(ProblemType.INVALID_TIMEOUT, () -> lines("\"a\"", null, timeoutMs));
+    }
+
+    private static NodeConfig config(String defaultWriteConcern) {
+        Map<String, String> values = Map.of(
+                "SECONDARY_URLS", "http://a:1,http://b:1", "replicatedlog.default-write-concern", defaultWriteConcern);
+        return new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), 1 << 30, type -> false).read();
+    }
+
+    private static AppendRequest lines(String body, String w, String timeoutMs) {
+        return AppendRequest.parseLines(utf8(body), w, timeoutMs, CONFIG, NODES);
+    }
+
+    private static List<String> texts(AppendRequest request) {
+        return request.messages().stream()
+                .map(message -> new String(message, UTF_8))
+                .toList();
+    }
+
+    private static String message(String json) {
+        return texts(parse("{\"message\":" + json + "}")).get(0);
+    }
+
+    private static AppendRequest parse(String body) {
+        return AppendRequest.parse(utf8(body), CONFIG, NODES);
+    }
+}
