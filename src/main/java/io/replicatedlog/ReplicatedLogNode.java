@@ -1,5 +1,6 @@
 package io.replicatedlog;
 
+import io.replicatedlog.primary.PrimaryAppends;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.election.MemberReadiness;
@@ -90,7 +91,11 @@ public final class ReplicatedLogNode {
     private final Optional<Retention> retention;
     private final Runtime runtime;
     private final ReadOnlyMode readOnlyMode;
-    private final int maxWaitMs;
+    private final NodeConfig config;
+    private final NodeConfig.Bounds bounds;
+    private final Member self;
+    private final Tracing tracing;
+    private final Listener listener;
 
     /**
      * The executors of a node, by the work that each one runs.
@@ -161,7 +166,7 @@ public final class ReplicatedLogNode {
     }
 
     /** Told what a node does, for metrics and for clients that follow the primary. Must not wait. */
-    public interface Listener {
+    public interface Listener extends Leadership.Listener {
 
         /** Counts the calls to one secondary. */
         default SecondaryReplicator.Meters replicationTo(Member member) {
@@ -171,10 +176,10 @@ public final class ReplicatedLogNode {
         /** Entries were forced to the primary's disk. */
         default void forced(long entries, long nanos) {}
 
-        /** Another node leads than before, or none. */
+        @Override
         default void primaryChanged() {}
 
-        /** An election of this node has ended. */
+        @Override
         default void electionEnded(boolean isWon) {}
     }
 
@@ -194,8 +199,13 @@ public final class ReplicatedLogNode {
             Runtime runtime,
             Tracing tracing,
             Listener listener) {
-        NodeConfig.Bounds bounds = config.bounds();
-        Member self = new Member(config.url());
+        this.config = config;
+        this.bounds = config.bounds();
+        this.self = new Member(config.url());
+        this.runtime = runtime;
+        this.readOnlyMode = readOnlyMode;
+        this.tracing = tracing;
+        this.listener = listener;
         // Listeners call leadership() and replication(), because these parts are created after those that report to
         // them.
         storage = stores.open(new Storage.Signals(
@@ -213,8 +223,61 @@ public final class ReplicatedLogNode {
                 new NamedStreams.Limits(bounds.maxStreams(), bounds.maxReaders()),
                 runtime.threads().disk());
 
-        replica = new Replica(
-                stores.received(log),
+        replica = newReplica(stores.received(log), identity);
+        receiver = new Receiver(
+                replica, this::moved, epoch -> leadership().reachability().offersToReplace(epoch), runtime.clock());
+
+        pending = new PendingAppends(new Acknowledgements(List.of()), runtime.threads().answers());
+        primaryLog = newPrimaryLog();
+
+        heartbeats = new Heartbeats(
+                connections::heartbeat,
+                config.heartbeatPeriodMs(),
+                runtime.scheduler(),
+                heartbeat -> replication().onHeartbeat(heartbeat));
+        ids = new NodeIds(self, storage.identity().load().node());
+        replication = newReplication(connections);
+        groupCommit = newGroupCommit();
+        deadlines = new AppendDeadlines(pending, runtime.scheduler(), runtime.clock());
+
+        leadership = newLeadership(identity, liveness, connections);
+        readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
+        reads = new LinearizableReads(
+                new LinearizableReads.Settings(self, bounds.maxReaders(), config.requestTimeoutMs()),
+                new LinearizableReads.Parts(
+                        leadership::primary, primaryLog, replication, connections::peer, readers, storage.identity()),
+                runtime.threads().calls(),
+                runtime.scheduler());
+
+        Retention.Limits kept = new Retention.Limits(
+                config.storage().retentionBytes(), config.storage().retentionMs());
+        retention = kept.isNone()
+                ? Optional.empty()
+                : Optional.of(new Retention(log, primaryLog, kept, storage.note(Retention.NOTE), runtime.clock()));
+    }
+
+    /** A node that leads a new log in memory, and calls no other. It logs nothing. */
+    public static ReplicatedLogNode alone(
+            NodeConfig config, Executor executor, Scheduler scheduler, Clock clock, RandomGenerator random) {
+        ReadOnlyMode readOnlyMode = new ReadOnlyMode();
+        Stream.of(ReadOnlyMode.Cause.values()).forEach(readOnlyMode::leave);
+        Supplier<UUID> ids = () -> new UUID(random.nextLong(), random.nextLong());
+        ReplicatedLogNode node = new ReplicatedLogNode(
+                config,
+                new Liveness(),
+                readOnlyMode,
+                signals -> Storage.inMemory(ALONE_LOG_BYTES, ids.get(), signals),
+                Connections.NONE,
+                new Runtime(new Threads(executor, executor, executor, executor), scheduler, clock, random, ids, 0, 0, 0),
+                Tracing.none(),
+                new Listener() {});
+        node.replication().reset(ids.get(), Members.of(List.of(config.url())));
+        return node;
+    }
+
+    private Replica newReplica(Log received, IdentityStore identity) {
+        return new Replica(
+                received,
                 identity,
                 storage.committed(),
                 storage::requireResponsive,
@@ -241,12 +304,11 @@ public final class ReplicatedLogNode {
                 },
                 runtime.random(),
                 new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()));
-        receiver = new Receiver(
-                replica, this::moved, epoch -> leadership().reachability().offersToReplace(epoch), runtime.clock());
+    }
 
-        pending = new PendingAppends(new Acknowledgements(List.of()), runtime.threads().answers());
-        primaryLog = new PrimaryLog(
-                log,
+    private PrimaryLog newPrimaryLog() {
+        return new PrimaryLog(
+                storage.log(),
                 storage.identity(),
                 pending,
                 new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
@@ -259,25 +321,12 @@ public final class ReplicatedLogNode {
                         bounds.maxStreams()),
                 runtime.clock(),
                 runtime.threads().disk());
+    }
 
-        heartbeats = new Heartbeats(
-                connections::heartbeat,
-                config.heartbeatPeriodMs(),
-                runtime.scheduler(),
-                heartbeat -> replication().onHeartbeat(heartbeat));
-        ids = new NodeIds(self, storage.identity().load().node());
-        replication = new Replication(
+    private Replication newReplication(Connections connections) {
+        return new Replication(
                 primaryLog,
-                (member, answers) -> new SecondaryReplicator(
-                        member,
-                        connections.peer(member),
-                        primaryLog,
-                        new ReplicationProgress(limits(config), backoff(config), runtime.random()),
-                        runtime.maxGatherNs(),
-                        2L * bounds.maxBatchEntries(),
-                        new SecondaryReplicator.Services(
-                                runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answers),
-                        listener.replicationTo(member)),
+                (member, answered) -> newReplicator(member, connections.peer(member), answered),
                 new Replication.Node(
                         self,
                         ids,
@@ -288,8 +337,27 @@ public final class ReplicatedLogNode {
                         this::moved,
                         this::established,
                         (over, by) -> leadership().onFenced(over, by)));
-        groupCommit = new GroupCommit(
-                log, primaryLog, runtime.threads().disk(), runtime.clock(), runtime.maxGatherNs(), new GroupCommit.Listener() {
+    }
+
+    private SecondaryReplicator newReplicator(Member member, Peer peer, SecondaryReplicator.Listener answered) {
+        // A call has a connect, a write and a read in it, each with the time-out; longer than that it hangs.
+        ReplicationProgress.Limits limits = new ReplicationProgress.Limits(
+                bounds.maxBatchEntries(), bounds.maxBatchBytes(), bounds.idleProbeMs(), 3L * config.requestTimeoutMs());
+        return new SecondaryReplicator(
+                        member,
+                        peer,
+                        primaryLog,
+                        new ReplicationProgress(limits, new Backoff(bounds.backoffBaseMs(), bounds.backoffCapMs()), runtime.random()),
+                        runtime.maxGatherNs(),
+                        2L * bounds.maxBatchEntries(),
+                        new SecondaryReplicator.Services(
+                                runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answered),
+                        listener.replicationTo(member));
+    }
+
+    private GroupCommit newGroupCommit() {
+        return new GroupCommit(
+                storage.log(), primaryLog, runtime.threads().disk(), runtime.clock(), runtime.maxGatherNs(), new GroupCommit.Listener() {
                     @Override
                     public void forced(long entries, long nanos) {
                         listener.forced(entries, nanos);
@@ -302,9 +370,10 @@ public final class ReplicatedLogNode {
                         return storage.failure().isEmpty();
                     }
                 });
-        deadlines = new AppendDeadlines(pending, runtime.scheduler(), runtime.clock());
+    }
 
-        leadership = new Leadership(
+    private Leadership newLeadership(IdentityStore identity, Liveness liveness, Connections connections) {
+        return new Leadership(
                 new Leadership.Settings(
                         self,
                         config.members().isEmpty() ? Optional.empty() : Optional.of(Members.of(config.members())),
@@ -314,7 +383,7 @@ public final class ReplicatedLogNode {
                         config.electionTimeoutMs(),
                         bounds.maxBatchBytes()),
                 new Leadership.Parts(
-                        log,
+                        storage.log(),
                         identity,
                         new RecoveryPermission(config.recoveryAnswers(), storage.disk()),
                         liveness::failure,
@@ -323,65 +392,9 @@ public final class ReplicatedLogNode {
                         replication,
                         readOnlyMode,
                         connections::peer,
-                        new Leadership.Listener() {
-                            @Override
-                            public void primaryChanged() {
-                                listener.primaryChanged();
-                            }
-
-                            @Override
-                            public void electionEnded(boolean hasWon) {
-                                listener.electionEnded(hasWon);
-                            }
-                        }),
+                        listener),
                 new Leadership.Environment(
                         runtime.threads().calls(), runtime.scheduler(), runtime.clock(), runtime.random(), runtime.logIds()));
-        readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
-        reads = new LinearizableReads(
-                new LinearizableReads.Settings(self, bounds.maxReaders(), config.requestTimeoutMs()),
-                new LinearizableReads.Parts(
-                        leadership::primary, primaryLog, replication, connections::peer, readers, storage.identity()),
-                runtime.threads().calls(),
-                runtime.scheduler());
-
-        Retention.Limits kept = new Retention.Limits(
-                config.storage().retentionBytes(), config.storage().retentionMs());
-        retention = kept.isNone()
-                ? Optional.empty()
-                : Optional.of(new Retention(log, primaryLog, kept, storage.note(Retention.NOTE), runtime.clock()));
-        this.runtime = runtime;
-        this.readOnlyMode = readOnlyMode;
-        this.maxWaitMs = bounds.maxWaitMs();
-    }
-
-    /** A node that leads a new log in memory, and calls no other. It logs nothing. */
-    public static ReplicatedLogNode alone(
-            NodeConfig config, Executor executor, Scheduler scheduler, Clock clock, RandomGenerator random) {
-        ReadOnlyMode readOnlyMode = new ReadOnlyMode();
-        Stream.of(ReadOnlyMode.Cause.values()).forEach(readOnlyMode::leave);
-        Supplier<UUID> ids = () -> new UUID(random.nextLong(), random.nextLong());
-        ReplicatedLogNode node = new ReplicatedLogNode(
-                config,
-                new Liveness(),
-                readOnlyMode,
-                signals -> Storage.inMemory(ALONE_LOG_BYTES, ids.get(), signals),
-                Connections.NONE,
-                new Runtime(new Threads(executor, executor, executor, executor), scheduler, clock, random, ids, 0, 0, 0),
-                Tracing.none(),
-                new Listener() {});
-        node.replication().reset(ids.get(), Members.of(List.of(config.url())));
-        return node;
-    }
-
-    private static ReplicationProgress.Limits limits(NodeConfig config) {
-        NodeConfig.Bounds bounds = config.bounds();
-        // A call has a connect, a write and a read in it, each with the time-out; longer than that it hangs.
-        return new ReplicationProgress.Limits(
-                bounds.maxBatchEntries(), bounds.maxBatchBytes(), bounds.idleProbeMs(), 3L * config.requestTimeoutMs());
-    }
-
-    private static Backoff backoff(NodeConfig config) {
-        return new Backoff(config.bounds().backoffBaseMs(), config.bounds().backoffCapMs());
     }
 
     /** Takes part in the cluster from now on; called once. */
@@ -399,15 +412,15 @@ public final class ReplicatedLogNode {
      * to {@link PrimaryLog}, which completes the outcome.
      *
      * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
-     * @return as {@link PrimaryLog#append}
-     * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
+     * @return as {@link PrimaryAppends#append}
+     * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryAppends#append}; nothing was stored
      */
     public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
         readOnlyMode.reason().ifPresent(reason -> {
             throw new AppendRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
-        int waitMs = Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs);
-        AcceptedAppend accepted = primaryLog.append(append, runtime.clock().nowMs() + waitMs);
+        int waitMs = Math.min(timeoutMs.orElse(bounds.maxWaitMs()), bounds.maxWaitMs());
+        AcceptedAppend accepted = primaryLog.appends().append(append, runtime.clock().nowMs() + waitMs);
         groupCommit.wake();
         replication.wake();
         moved(); // a log in memory needs no force
@@ -419,7 +432,7 @@ public final class ReplicatedLogNode {
 
     /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed. */
     private void followCommitted() {
-        primaryLog.followKeys();
+        primaryLog.appends().followKeys();
         streams.follow();
     }
 

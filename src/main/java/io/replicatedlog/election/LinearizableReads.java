@@ -185,10 +185,10 @@ public final class LinearizableReads {
     /**
      * The read index of this node as the primary, requested by other nodes.
      *
-     * @return as {@link PrimaryLog#readIndex}
+     * @return as {@link PrimaryReads#readIndex}
      */
     public CompletionStage<ReadIndex> index() {
-        CompletionStage<ReadIndex> index = parts.primaryLog().readIndex(settings.timeoutMs());
+        CompletionStage<ReadIndex> index = parts.primaryLog().reads().readIndex(settings.timeoutMs());
         parts.replication().wake();
         Runnable deadline = scheduler.after(settings.timeoutMs(), this::expire);
         index.whenComplete((found, failure) -> deadline.run());
@@ -196,7 +196,7 @@ public final class LinearizableReads {
     }
 
     private void expire() {
-        parts.primaryLog().expireReads();
+        parts.primaryLog().reads().expireReads();
         parts.replication().wake();
     }
 }

@@ -187,7 +187,7 @@ public final class Membership {
     }
 
     private void awaitInstalled(Member node, long deadlineMs, CompletableFuture<Outcome> outcome) {
-        boolean isInstalled = parts.primaryLog().isInstalled();
+        boolean isInstalled = parts.primaryLog().membership().isInstalled();
         if (isInstalled
                 || environment.clock().nowMs() >= deadlineMs
                 || parts.primaryLog().members().isEmpty()) {
@@ -205,6 +205,6 @@ public final class Membership {
         return CompletableFuture.completedFuture(new Outcome(
                 node,
                 MemberChanges.standing(present(), node),
-                parts.primaryLog().isInstalled()));
+                parts.primaryLog().membership().isInstalled()));
     }
 }

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeoutException;
 public class NodeStop {
 
     /** The time in which waiting appends may still get their regular answers. All are answered within 2 s. */
-    private static final long LAST_ANSWERS_MS = 1_500;
+    private static final long LAST_ANSWERS_MS = 1_000;
 
     /** The server does not wait longer for requests that are under way. */
     private static final long TRANSFER_MS = 10_000;

@@ -2,7 +2,6 @@ package io.replicatedlog.primary;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
@@ -11,7 +10,6 @@ import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotConfirmedException;
-import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.Clock;
@@ -19,18 +17,15 @@ import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.NamedStreams;
 import java.net.URI;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
 
 /**
- * The primary's log: assigns offsets to appends and answers each append once enough nodes hold its entries.
+ * The primary's log: its epoch, and the nodes that hold its entries. {@link #appends}, {@link #reads}, {@link #trims} and
+ * {@link #membership} are the things that can be done in an epoch.
  *
  * <p>An epoch starts, is established once enough secondaries follow it, and ends. Only an established epoch accepts
  * appends, and only then does this node surely hold everything that was acknowledged.
@@ -50,12 +45,13 @@ public final class PrimaryLog {
     private final IdentityStore identity;
     private final Commitment commitment;
     private final Settings settings;
-    private final Clock clock;
 
-    private final IdempotencyWindow window;
-    private final KeyReader keys;
     private final BatchReader batches;
     private final StreamTails tails;
+    private final PrimaryAppends appends;
+    private final PrimaryReads linearizable;
+    private final PrimaryTrims trims;
+    private final PrimaryMembers membership;
 
     /**
      * {@code null} while this node has no epoch. Changes only under the monitor, and after the log was cleared: a
@@ -113,11 +109,28 @@ public final class PrimaryLog {
         this.reads = reads;
         this.commitment = new Commitment(pending.held(), committed);
         this.settings = settings;
-        this.clock = clock;
-        this.window = new IdempotencyWindow(settings.keys());
-        this.keys = new KeyReader(log, window, clock, background);
         this.tails = new StreamTails(streams, settings.maxStreams());
         this.batches = new BatchReader(log, identity, settings.url(), pending.held(), commitment, rounds);
+        this.appends = new PrimaryAppends(this, log, pending, commitment, tails, settings, clock, background);
+        this.linearizable = new PrimaryReads(this, reads, rounds, commitment, clock);
+        this.trims = new PrimaryTrims(this, log, commitment, tails, changing);
+        this.membership = new PrimaryMembers(this, identity, pending, commitment, rounds, changing);
+    }
+
+    public PrimaryAppends appends() {
+        return appends;
+    }
+
+    public PrimaryReads reads() {
+        return linearizable;
+    }
+
+    public PrimaryTrims trims() {
+        return trims;
+    }
+
+    public PrimaryMembers membership() {
+        return membership;
     }
 
     /**
@@ -143,7 +156,7 @@ public final class PrimaryLog {
         } finally {
             changing.unlock();
         }
-        keys.wake();
+        appends.readKeys();
     }
 
     private Identity started(Identity before, ElectionResult next) {
@@ -168,8 +181,7 @@ public final class PrimaryLog {
         }
         PrimaryEpoch started = new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation);
         Members members = next.members();
-        window.require(log.start(), started.start(), incarnation);
-        tails.start(started.start());
+        appends.start(started);
         rounds.start(started.others(), members.version().counter() > 0);
         pending.start(started.others(), List.copyOf(members.learners().keySet()));
         current = started;
@@ -218,6 +230,23 @@ public final class PrimaryLog {
         return epoch != null && epoch.isEstablished();
     }
 
+    /** @throws AppendRefusedException unless this node has an established epoch */
+    void requireEstablished() {
+        if (!isEstablished()) {
+            throw new AppendRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
+        }
+    }
+
+    /** The present epoch; {@code null} if there is none. */
+    PrimaryEpoch epoch() {
+        return current;
+    }
+
+    /** Called under the monitor. */
+    boolean isClosed() {
+        return closed;
+    }
+
     /**
      * Ends the epoch, if there is one. Before this returns, every waiter receives the outcome "unknown".
      *
@@ -256,7 +285,7 @@ public final class PrimaryLog {
     private Runnable clear(String why) {
         current = null;
         commitment.end();
-        window.release(commitment.offset());
+        appends.end();
         return fail(new AppendInDoubtException(why), new NotConfirmedException("This node is no longer the primary"));
     }
 
@@ -264,91 +293,13 @@ public final class PrimaryLog {
         return current != null && current.id().equals(epoch);
     }
 
-    private Runnable fail(AppendInDoubtException appends, NotConfirmedException linearizable) {
-        Runnable waiters = pending.fail(appends);
-        Runnable readers = reads.fail(linearizable);
+    private Runnable fail(AppendInDoubtException inDoubt, NotConfirmedException unconfirmed) {
+        Runnable waiters = pending.fail(inDoubt);
+        Runnable readers = reads.fail(unconfirmed);
         return () -> {
             waiters.run();
             readers.run();
         };
-    }
-
-    /**
-     * Appends entries at consecutive offsets, all of them or none, and waits until enough nodes hold them. If the key
-     * is known, this stores nothing and waits for the entries of the first append instead, whose condition on the end
-     * was met then.
-     *
-     * @param deadlineMs when to stop waiting, on the clock of {@link PendingAppends#expire}
-     * @return with the outcome of the last of the entries
-     * @throws AppendRefusedException if too many appends are waiting, no epoch is established, this log is closed, the
-     *     key was used for other messages or may have been forgotten, or the keys of earlier epochs have not been read
-     *     yet; nothing was stored
-     * @throws EndMovedException if the log does not end where the client expected; nothing was stored
-     * @throws StreamMovedException if a stream has entries that the client did not expect; nothing was stored
-     * @throws io.replicatedlog.log.LogFullException if the disk is full; nothing was stored
-     * @throws io.replicatedlog.log.StorageException if the storage has failed; its message says whether entries may be
-     *     stored
-     */
-    public AcceptedAppend append(Append append, long deadlineMs) {
-        if (!append.key().isEmpty()) {
-            keys.prepare(append.key());
-        }
-        return take(append, deadlineMs);
-    }
-
-    private synchronized AcceptedAppend take(Append append, long deadlineMs) {
-        WriteQuorum w = append.w();
-        checkAccepts(w);
-        long nowMs = clock.nowMs();
-        boolean hasKey = !append.key().isEmpty();
-        if (hasKey) {
-            Optional<AcceptedAppend> earlier = window.find(append, log.end(), nowMs)
-                    .map(known -> new AcceptedAppend(known.timestamp(), pending.await(known.last(), w, deadlineMs)));
-            if (earlier.isPresent()) {
-                return earlier.get();
-            }
-        }
-        if (!append.expectedEnds().isEmpty() && !append.expectedEnds().contains(log.end())) {
-            throw new EndMovedException(append.expectedEnds(), log.end());
-        }
-        tails.check(append.streams(), log.start(), log.end());
-        long timestamp = clock.wallClockMs();
-        long first = log.append(current.id().number(), timestamp, labels(append), append.messages());
-        tails.appended(append.streams(), first);
-        if (hasKey) {
-            window.add(append, first, timestamp, nowMs);
-        }
-        long last = first + append.messages().size() - 1;
-        commitment.appended(first, last + 1);
-        current.traced().add(last, append.trace());
-        countDurable();
-        return new AcceptedAppend(timestamp, pending.await(last, w, deadlineMs));
-    }
-
-    private static List<byte[]> labels(Append append) {
-        int count = append.messages().size();
-        return append.streams().names().isEmpty()
-                ? Collections.nCopies(count, RecordFormat.label(append.key(), ""))
-                : IntStream.range(0, count)
-                        .mapToObj(i -> RecordFormat.label(
-                                append.key(), append.streams().of(i)))
-                        .toList();
-    }
-
-    private void checkAccepts(WriteQuorum w) {
-        if (closed) {
-            throw new AppendRefusedException(Reason.STOPPING, "This node is stopping; try again in a moment");
-        }
-        if (!isEstablished()) {
-            throw new AppendRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
-        }
-        if (pending.size(w) >= settings.maxWaiting()) {
-            throw new AppendRefusedException(
-                    Reason.TOO_MANY_WAITING,
-                    "The limit of " + settings.maxWaiting() + " appends that wait for " + w.nodes()
-                            + " nodes is reached (replicatedlog.max-waiting-appends); try again later or with a"
-                            + " lower w");
-        }
     }
 
     /**
@@ -365,7 +316,8 @@ public final class PrimaryLog {
         }
     }
 
-    private void countDurable() {
+    /** Counts this node among those that hold its durable entries. Called under the monitor. */
+    void countDurable() {
         pending.forced(log.durable());
         commitment.advance(); // no effect until the epoch is established
     }
@@ -406,52 +358,6 @@ public final class PrimaryLog {
         }
     }
 
-    /**
-     * On a secondary, reads the idempotency keys of committed entries, so that few are left to read when this node
-     * becomes the primary. Call it regularly.
-     */
-    public void followKeys() {
-        long incarnation = log.incarnation();
-        long end = log.end(); // read first: the committed offset of an earlier log may be higher
-        long committed = Math.min(end, commitment.offset());
-        synchronized (this) {
-            if (current == null) {
-                window.require(log.start(), committed, incarnation);
-            }
-        }
-        keys.wake();
-    }
-
-    /**
-     * Trims everything below an offset. This is durable here on return; each later batch sends the new start to the
-     * secondaries.
-     *
-     * @param before the new start; at or below the present start, nothing is trimmed
-     * @return the start of the log
-     * @throws NotCommittedException if the offset is above the committed one; nothing was trimmed
-     * @throws AppendRefusedException if no epoch is established; nothing was trimmed
-     * @throws io.replicatedlog.log.LogFullException if the disk has no space to store the new start; nothing was
-     *     trimmed
-     * @throws io.replicatedlog.log.StorageException if that failed
-     */
-    public long trim(long before) {
-        changing.lock();
-        try {
-            if (!isEstablished()) {
-                throw new AppendRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
-            }
-            long committed = commitment.offset(); // never falls, also under the next primary
-            if (before > committed) {
-                throw new NotCommittedException(committed, "be trimmed up to offset " + before);
-            }
-            tails.beforeTrim();
-            log.trim(before);
-            return log.start();
-        } finally {
-            changing.unlock();
-        }
-    }
-
     /** The offset to try next for a secondary whose log does not match before a call's first entry. */
     public long stepBack(ReplicationProgress.Call call, MismatchException differs) {
         return log.stepBack(Math.min(differs.end(), call.from() - 1), differs.epoch());
@@ -479,37 +385,6 @@ public final class PrimaryLog {
         commitment.advance();
         reads.advance(rounds);
         return before;
-    }
-
-    /**
-     * Finds the offset that a linearizable read must include: the present committed offset, once a majority has
-     * answered calls that are sent from now on.
-     *
-     * @param timeoutMs the longest wait in milliseconds; must be the same for all reads
-     * @return fails with a {@link NotConfirmedException} if the epoch ends, or if {@link #expireReads} finds that the
-     *     time is up
-     * @throws NotConfirmedException if no epoch is established, or this log is closed
-     * @throws io.replicatedlog.reading.TooManyReadersException if the limit of waiting reads is reached
-     */
-    public synchronized CompletionStage<ReadIndex> readIndex(long timeoutMs) {
-        if (closed || !isEstablished()) {
-            throw new NotConfirmedException("This node is not the primary");
-        }
-        CompletionStage<ReadIndex> index =
-                reads.await(new ReadIndex(current.id(), commitment.offset()), rounds, clock.nowMs() + timeoutMs);
-        reads.advance(rounds);
-        return index;
-    }
-
-    /** Ends the wait of every linearizable read whose time is up. */
-    public synchronized void expireReads() {
-        reads.expire(clock.nowMs());
-        reads.advance(rounds);
-    }
-
-    /** Returns whether linearizable reads are waiting. */
-    synchronized boolean hasReads() {
-        return !reads.isEmpty();
     }
 
     /**
@@ -544,66 +419,6 @@ public final class PrimaryLog {
     /** The members of the log; empty without an epoch. */
     public Optional<Members> members() {
         return Optional.ofNullable(current).map(PrimaryEpoch::members);
-    }
-
-    /**
-     * Changes the members by one node, if {@link MembershipRule} allows it now. The new list is stored before it
-     * counts.
-     *
-     * @param change returns the next list for the present one; the same list if there is nothing to change
-     * @return the list that counts now
-     * @throws MembersUnchangedException if the list cannot be changed now; it has not changed
-     * @throws io.replicatedlog.log.StorageException if the list could not be stored; whether it counts is known later
-     */
-    public Members change(UnaryOperator<Members> change) {
-        changing.lock();
-        try {
-            PrimaryEpoch epoch;
-            Members next;
-            synchronized (this) {
-                epoch = current;
-                MembershipRule.require(epoch, pending.held(), commitment.offset());
-                next = change.apply(epoch.members());
-            }
-            if (next.equals(epoch.members())) {
-                return next;
-            }
-            Identity now = identity.update(known -> known.isOf(epoch.id()) ? known.changed(next) : known);
-            synchronized (this) {
-                if (epoch != current || !now.members().equals(Optional.of(next))) {
-                    throw new MembersUnchangedException("This node is no longer the primary");
-                }
-                epoch.change(next);
-                rounds.change(epoch.others());
-                pending.change(epoch.others(), List.copyOf(next.learners().keySet()));
-                commitment.advance();
-            }
-            return next;
-        } finally {
-            changing.unlock();
-        }
-    }
-
-    /** Returns whether a majority of the members has stored the present list, which completes the last change. */
-    public synchronized boolean isInstalled() {
-        return current != null && current.isInstalled();
-    }
-
-    /** Returns whether a receiver has stored the present list. */
-    synchronized boolean isTold(Member receiver) {
-        return current != null && current.hasStoredMembers(receiver);
-    }
-
-    /** The learners that surely hold everything that is committed, and so can become members. */
-    public List<Member> caughtUpLearners() {
-        PrimaryEpoch epoch = current;
-        if (epoch == null || !epoch.isEstablished()) {
-            return List.of();
-        }
-        return epoch.members().learners().keySet().stream()
-                .filter(learner ->
-                        pending.held().counts(learner) && pending.held().of(learner) >= commitment.offset())
-                .toList();
     }
 
     /**

@@ -167,12 +167,12 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     /**
-     * Changes the members, as {@link PrimaryLog#change}. A removed node receives the new list, if it answers.
+     * Changes the members, as {@link PrimaryMembers#change}. A removed node receives the new list, if it answers.
      *
      * @throws MembersUnchangedException if that cannot be done now
      */
     public Members change(UnaryOperator<Members> change) {
-        Members next = log.change(before -> requireMajority(change.apply(before)));
+        Members next = log.membership().change(before -> requireMajority(change.apply(before)));
         updateReplicators();
         judgeQuorum();
         node.moved().run();
@@ -206,7 +206,7 @@ public final class Replication implements SecondaryReplicator.Listener {
 
     /** Makes members of the learners that hold everything that is committed. */
     private void admit() {
-        for (Member learner : log.caughtUpLearners()) {
+        for (Member learner : log.membership().caughtUpLearners()) {
             try {
                 change(members -> members.isLearner(learner) ? members.joined(learner) : members);
                 LOG.info(() -> learner + " holds the log and is now a member; members: " + members());
@@ -264,11 +264,11 @@ public final class Replication implements SecondaryReplicator.Listener {
         node.heartbeats().alive(member);
         judgeQuorum();
         admit();
-        if (!isReceiver(member) && log.isTold(member)) {
+        if (!isReceiver(member) && log.membership().isTold(member)) {
             stopSendingTo(member);
         }
         long round = log.round();
-        if (log.hasReads() || calledRound.getAndSet(round) != round) {
+        if (log.reads().hasReads() || calledRound.getAndSet(round) != round) {
             wake(); // the answer may have ended a round and started the next
         }
     }

@@ -1,5 +1,9 @@
 package io.replicatedlog.secondary;
 
+import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.LogFullException;
+import io.replicatedlog.protocol.MismatchException;
+import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
@@ -28,6 +32,7 @@ final class Follower {
     private final Log log;
     private final IdentityStore store;
     private final CommittedOffset committed;
+    private final Runnable requireResponsive;
     private final Replica.Listener listener;
     private final EpochGuard epochGuard;
     private final LogComparison comparison;
@@ -46,6 +51,7 @@ final class Follower {
             Log log,
             IdentityStore store,
             CommittedOffset committed,
+            Runnable requireResponsive,
             Replica.Listener listener,
             EpochGuard epochGuard,
             LogComparison comparison,
@@ -55,6 +61,7 @@ final class Follower {
         this.log = log;
         this.store = store;
         this.committed = committed;
+        this.requireResponsive = requireResponsive;
         this.listener = listener;
         this.epochGuard = epochGuard;
         this.comparison = comparison;
@@ -63,10 +70,17 @@ final class Follower {
     }
 
     /**
-     * As {@link Replica#receive(Batch)}. The steps are those of the receiver of AppendEntries (Ongaro and Ousterhout,
-     * 2014, figure 2).
+     * Stores a batch from the primary durably. The steps are those of the receiver of AppendEntries (Ongaro and
+     * Ousterhout, 2014, figure 2).
+     *
+     * @return everything below its end is durable here and identical to the primary's log
+     * @throws ReplicationRefusedException if this caller must not write here; the log is unchanged
+     * @throws MismatchException if this log differs from the caller's before the batch
+     * @throws LogFullException if the disk is full; the log lacks the whole batch
+     * @throws StorageException if the entries could not be made durable, or the storage was reopened meanwhile
      */
     Acknowledgement receive(Batch batch) {
+        requireResponsive.run();
         Caller caller = Caller.of(batch);
         long incarnation;
         synchronized (monitor) {
@@ -185,8 +199,16 @@ final class Follower {
         });
     }
 
-    /** As {@link Replica#receive(Optional, List)}. */
+    /**
+     * Accepts single entries, each with its offset, on behalf of the primary that this node follows.
+     *
+     * @param sender the epoch of the entries; empty for the one that this node already follows
+     * @return the end of this node's log
+     * @throws ReplicationRefusedException as {@link #receive(Batch)}
+     * @throws LogFullException if the disk is full; the entries before were stored
+     */
     Acknowledgement receive(Optional<Epoch> sender, List<Entry> entries) {
+        requireResponsive.run();
         synchronized (monitor) {
             matchedLog.noticeReopening();
             if (sender.isEmpty()) {

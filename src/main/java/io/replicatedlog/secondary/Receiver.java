@@ -1,5 +1,6 @@
 package io.replicatedlog.secondary;
 
+import java.util.function.Supplier;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.log.Entry;
@@ -14,12 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.logging.Logger;
 
-/** Receives the calls of a primary: passes them to the {@link Replica}, counts them, and wakes readers. Thread-safe. */
+/** Receives the calls of a primary: passes them to the {@link Follower}, counts them, and wakes readers. Thread-safe. */
 public final class Receiver {
 
     private static final Logger LOG = Logger.getLogger(Receiver.class.getName());
 
-    private final Replica replica;
+    private final Follower follower;
+    private final Supplier<Replica.Status> status;
     private final Runnable moved;
     private final Predicate<Epoch> offersToReplace;
     private final Clock clock;
@@ -36,15 +38,16 @@ public final class Receiver {
      */
     public Receiver(Replica replica, Runnable moved, Predicate<Epoch> offersToReplace, Clock clock) {
         this.offersToReplace = offersToReplace;
-        this.replica = replica;
+        this.follower = replica.follower();
+        this.status = replica::status;
         this.moved = moved;
         this.clock = clock;
     }
 
-    /** As {@link Replica#receive(Batch)}. */
+    /** As {@link Follower#receive(Batch)}. */
     public Acknowledgement receive(Batch batch) {
-        Replica.Status before = replica.status();
-        Acknowledgement acknowledgement = replica.receive(batch);
+        Replica.Status before = status.get();
+        Acknowledgement acknowledgement = follower.receive(batch);
         calledAtMs = OptionalLong.of(clock.nowMs());
         calls.incrementAndGet();
         if (acknowledgement.isComplete() && acknowledgement.end() >= Math.max(batch.start(), batch.committed())) {
@@ -62,9 +65,9 @@ public final class Receiver {
         return offersToReplace.test(batch.currentEpoch()) ? acknowledgement.offeringToLead() : acknowledgement;
     }
 
-    /** As {@link Replica#receive(Optional, List)}. */
+    /** As {@link Follower#receive(Optional, List)}. */
     public Acknowledgement receive(Optional<Epoch> sender, List<Entry> entries) {
-        Acknowledgement acknowledgement = replica.receive(sender, entries);
+        Acknowledgement acknowledgement = follower.receive(sender, entries);
         moved.run();
         return acknowledgement;
     }

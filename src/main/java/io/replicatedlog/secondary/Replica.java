@@ -1,11 +1,8 @@
 package io.replicatedlog.secondary;
 
-import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.LogPosition;
@@ -18,7 +15,6 @@ import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import java.net.URI;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -134,36 +130,14 @@ public final class Replica {
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         LogComparison comparison = new LogComparison(log, committed, epochGuard);
         Refill refill = new Refill(log, store, random);
-        this.follower = new Follower(this, log, store, committed, listener, epochGuard, comparison, matchedLog, refill);
+        this.follower = new Follower(this, log, store, committed, requireResponsive, listener, epochGuard, comparison, matchedLog, refill);
         this.candidateLog = new CandidateLog(log, store, committed, comparison, matchedLog);
         this.peerReads = new PeerReads(log, store, committed, requireResponsive, comparison, epochGuard);
     }
 
-    /**
-     * Stores a batch from the primary durably.
-     *
-     * @return everything below its end is durable here and identical to the primary's log
-     * @throws ReplicationRefusedException if this caller must not write here; the log is unchanged
-     * @throws MismatchException if this log differs from the caller's before the batch
-     * @throws LogFullException if the disk is full; the log lacks the whole batch
-     * @throws StorageException if the entries could not be made durable, or the storage was reopened meanwhile
-     */
-    public Acknowledgement receive(Batch batch) {
-        requireResponsive.run();
-        return follower.receive(batch);
-    }
-
-    /**
-     * Accepts single entries, each with its offset, on behalf of the primary that this node follows.
-     *
-     * @param sender the epoch of the entries; empty for the one that this node already follows
-     * @return the end of this node's log
-     * @throws ReplicationRefusedException as {@link #receive(Batch)}
-     * @throws LogFullException if the disk is full; the entries before were stored
-     */
-    public Acknowledgement receive(Optional<Epoch> sender, List<Entry> entries) {
-        requireResponsive.run();
-        return follower.receive(sender, entries);
+    /** Stores the batches of the primary. */
+    Follower follower() {
+        return follower;
     }
 
     /**

@@ -33,7 +33,7 @@ class MembershipTest {
         node.winsElection();
         node.second.acknowledgesWithMembers(2, 0);
         node.passes(0);
-        assertThat(node.primaryLog.isInstalled()).isTrue();
+        assertThat(node.primaryLog.membership().isInstalled()).isTrue();
     }
 
     @AfterEach

@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.secondary.Receiver;
 import static io.replicatedlog.election.SampleMembers.LOG;
 import static io.replicatedlog.election.SampleMembers.member;
 import static io.replicatedlog.election.SampleMembers.members;
@@ -304,7 +305,7 @@ final class SampleNode {
 
     /** Another member sends a batch as the primary of this epoch, which started at the end of this node's log. */
     void receivesHeartbeat(int primary, long epoch) {
-        replica.receive(heartbeat(primary, epoch));
+        new Receiver(replica, () -> {}, any -> false, time).receive(heartbeat(primary, epoch));
     }
 
     Batch heartbeat(int primary, long epoch) {
@@ -335,7 +336,7 @@ final class SampleNode {
     /** A client appends with this write concern. */
     CompletableFuture<Outcome> appends(String message, int w) {
         CompletionStage<Outcome> outcome = primaryLog
-                .append(
+                .appends().append(
                         new Append("", List.of(message.getBytes(UTF_8)), new WriteQuorum(w), OptionalLong.empty()),
                         Long.MAX_VALUE)
                 .outcome();

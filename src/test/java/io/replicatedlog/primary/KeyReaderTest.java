@@ -88,7 +88,7 @@ class KeyReaderTest {
 
     /** @return the offset of the entry */
     private long append(String key) {
-        return primary.append(keyed(key, 1, "message"), Long.MAX_VALUE)
+        return primary.appends().append(keyed(key, 1, "message"), Long.MAX_VALUE)
                 .outcome()
                 .toCompletableFuture()
                 .join()
@@ -125,7 +125,7 @@ class KeyReaderTest {
 
         assertThat(catchThrowableOfType(
                                 AppendRefusedException.class,
-                                () -> primary.append(keyed("key0", 1, "another"), Long.MAX_VALUE))
+                                () -> primary.appends().append(keyed("key0", 1, "another"), Long.MAX_VALUE))
                         .reason())
                 .isEqualTo(Reason.KEY_REUSED);
     }
@@ -168,7 +168,7 @@ class KeyReaderTest {
     void shouldReadNoKeysAgainIfItHasFollowedTheLog() {
         store(ENTRIES);
         committed.raise(ENTRIES);
-        primary.followKeys();
+        primary.appends().followKeys();
         background.run();
 
         establish(SECOND);
@@ -182,7 +182,7 @@ class KeyReaderTest {
     void shouldFollowOnlyCommittedEntries() {
         store(3);
         committed.raise(2);
-        primary.followKeys();
+        primary.appends().followKeys();
         background.run();
         stored.truncate(2);
 

@@ -1,5 +1,11 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.system.fixture.Pause;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import java.io.InputStreamReader;
+import java.io.BufferedReader;
+import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -39,6 +45,8 @@ class PeerConnectionIT {
 
     private static final NodeConfig.Access OPEN = new NodeConfig.Access(false, false, Optional.empty());
 
+    private static final Epoch EPOCH = new Epoch(new UUID(0, 1), 1);
+
     /** The type of the first record of a TLS connection. */
     private static final int TLS_HANDSHAKE = 22;
 
@@ -48,7 +56,7 @@ class PeerConnectionIT {
     @Deployment
     static WebArchive application() {
         return ShrinkWrap.createFromZipFile(WebArchive.class, new File("target/replicated-log.war"))
-                .addClass(PeerConnectionIT.class);
+                .addClasses(PeerConnectionIT.class, Pause.class);
     }
 
     @Test
@@ -84,6 +92,62 @@ class PeerConnectionIT {
         }
     }
 
+    /** A connection closes without an answer, as a kept-alive one may. */
+    @Test
+    void shouldRepeatACallByItsRetryAnnotation() throws Exception {
+        try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                PeerConnection connection = new PeerConnection(url(peer), 10_000, OPEN)) {
+            for (int dropped : new int[] {0, 1}) { // the first call loads classes, which outlasts the time for repeats
+                CompletableFuture<CompletionStage<ReadIndex>> call = CompletableFuture.supplyAsync(connection::readIndex);
+                for (int i = 0; i < dropped; i++) {
+                    accept(peer).close();
+                }
+                answer(peer, 0);
+                assertEquals(7, call.get(10, TimeUnit.SECONDS).toCompletableFuture().join().offset());
+            }
+
+            // The same failure ends a call without the annotation.
+            CompletableFuture<?> once = CompletableFuture.supplyAsync(() -> connection.startElection(EPOCH));
+            accept(peer).close();
+            assertThrows(ExecutionException.class, () -> once.get(5, TimeUnit.SECONDS));
+        }
+    }
+
+    /** The time-out of the socket is far away: only that of the annotation, 2 s, can fail this call. */
+    @Test
+    void shouldFailALateCallByItsTimeoutAnnotation() throws Exception {
+        try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
+                PeerConnection connection = new PeerConnection(url(peer), 50_000, OPEN)) {
+            CompletableFuture<?> call = CompletableFuture.supplyAsync(connection::readIndex);
+
+            answer(peer, 3_000);
+
+            assertInstanceOf(
+                    org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException.class,
+                    assertThrows(ExecutionException.class, () -> call.get(10, TimeUnit.SECONDS)).getCause());
+        }
+    }
+
+    /** Accepts a connection, and reads the head of its request. */
+    private static Socket accept(ServerSocket peer) throws IOException {
+        peer.setSoTimeout(20_000);
+        Socket called = peer.accept();
+        BufferedReader request = new BufferedReader(new InputStreamReader(called.getInputStream(), US_ASCII));
+        assertTrue(request.lines().anyMatch(String::isEmpty));
+        return called;
+    }
+
+    /** Answers a request for the read index after a delay. */
+    private static void answer(ServerSocket peer, long delayMs) throws IOException {
+        String body = WireJson.write(new ReadIndex(EPOCH, 7)).toString();
+        try (Socket called = accept(peer)) {
+            Pause.ofMs(delayMs);
+            called.getOutputStream()
+                    .write(("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: "
+                            + body.length() + "\r\n\r\n" + body).getBytes(US_ASCII));
+        }
+    }
+
     /** A proxy may terminate TLS in front of nodes without TLS. */
     @Test
     void shouldCallAPeerWithTlsFromANodeWithoutTls() throws Exception {
@@ -107,7 +171,7 @@ class PeerConnectionIT {
         InMemoryLog log = new InMemoryLog(2L * bytes + 1_000);
         log.append(1, 0, new byte[0], List.of(new byte[bytes]));
         return new Batch(
-                new Epoch(new UUID(0, 1), 1),
+                EPOCH,
                 0,
                 0,
                 0,

@@ -74,7 +74,7 @@ class ReplicaRepairTest extends ReplicaFixture {
         }
 
         private void receive(int first, int committed, Records records) {
-            replica.receive(batch(FIRST, Math.min(1, first), records)
+            replica.follower().receive(batch(FIRST, Math.min(1, first), records)
                     .committed(committed)
                     .end(ENTRIES)
                     .members(members(id))

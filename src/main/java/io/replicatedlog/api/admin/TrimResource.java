@@ -65,7 +65,7 @@ public class TrimResource {
     }
 
     private Response trim(long before) {
-        long start = log.trim(before);
+        long start = log.trims().trim(before);
         return Response.ok(Map.of("start", start), MediaType.APPLICATION_JSON_TYPE)
                 .build();
     }

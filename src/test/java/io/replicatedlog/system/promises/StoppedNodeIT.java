@@ -1,5 +1,10 @@
 package io.replicatedlog.system.promises;
 
+import io.replicatedlog.system.fixture.Command;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Order;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,8 +25,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The answers that clients of a secondary get when the node stops, as in every rolling update. */
+/** The answers that clients get when their node stops, as in every rolling update. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StoppedNodeIT {
 
     /** The server cuts connections 10 s after the signal to stop. */
@@ -34,7 +40,7 @@ class StoppedNodeIT {
 
     @BeforeAll
     static void startCluster() {
-        cluster = LibertyCluster.start("stopped", 1, Map.of());
+        cluster = LibertyCluster.start("stopped", 2, Map.of());
     }
 
     @AfterAll
@@ -43,6 +49,7 @@ class StoppedNodeIT {
     }
 
     @Test
+    @Order(1)
     void shouldAnswerEveryClientOfAStoppingNode() {
         List<CompletableFuture<Answer>> refusals = IntStream.range(0, 3)
                 .mapToObj(client -> CompletableFuture.supplyAsync(() -> appendUntilRefused("client " + client)))
@@ -66,6 +73,35 @@ class StoppedNodeIT {
         });
         assertThat(reader.join().status()).isEqualTo(200);
         assertThat(cluster.primary().client().messages()).containsExactlyInAnyOrderElementsOf(stored);
+    }
+
+    /** Every append waits, because the second secondary is dead. */
+    @Test
+    @Order(2)
+    void shouldAnswerAllWaitingClientsWithinTwoSeconds() {
+        cluster.heal();
+        cluster.secondary(2).kill();
+        for (LibertyNode node : List.of(secondary, cluster.primary())) {
+            LogClient client = new LogClient(node.url(), LIMIT);
+            int before = cluster.primary().client().cluster().getInt("waitingAppends");
+            List<CompletableFuture<Answer>> readers = Stream.of("entries", "streams/quiet")
+                    .map(path -> client.sendAsync(client.request("/api/v1/" + path + "?from=1000000&waitMs=60000").build()))
+                    .toList();
+            CompletableFuture<Answer> append = client.appendAsync("waits", 3);
+            await().until(() -> cluster.primary().client().cluster().getInt("waitingAppends") > before);
+            await().until(() -> client.get("/metrics").body().matches("(?s).*\nreplicatedlog_waiting_readers\\S* 2.0\n.*"));
+
+            Command.run("kill", String.valueOf(node.pid()));
+
+            assertThat(CompletableFuture.allOf(readers.get(0), readers.get(1), append)).succeedsWithin(Duration.ofSeconds(2));
+            assertThat(readers).extracting(reader -> reader.join().status()).containsOnly(200);
+            assertThat(append.join().problem()).isEqualTo("outcome-unknown");
+            node.stop();
+            if (node == secondary) {
+                secondary.launch().awaitReady();
+                cluster.awaitLeader();
+            }
+        }
     }
 
     /** Appends messages one after the other on a persistent connection. */
