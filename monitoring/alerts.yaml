@@ -91,6 +91,14 @@ groups:
           summary: "{{ $labels.instance }} has repaired {{ $value }} damaged segments"
           description: "The log is complete. Replace the disk if that happens again: docs/operations.md#replace-a-node"
 
+      - alert: ReplicatedLogDiskFull
+        expr: sum by (namespace, job) (rate(replicatedlog_appends_total{status="507"}[5m])) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: Appends are refused because the disk of the primary is full
+          description: Free disk space, or lower the retention. Appends resume by themselves.
+
       - alert: ReplicatedLogAppendsRefused
         expr: sum by (instance, status) (rate(replicatedlog_appends_total{status=~"429|5.."}[5m])) > 0
         for: 5m

@@ -7,6 +7,8 @@
       <property name="wlpHome">target/liberty/wlp</property>
       <property name="serverName">wiring</property>
       <property name="httpPort">18080</property>
+      <!-- The lines of the server are in target/liberty/wlp/usr/servers/wiring/logs. -->
+      <property name="outputToConsole">false</property>
       <property name="testProtocol">rest</property>
       <property name="serverStartTimeout">120</property>
       <property name="appDeployTimeout">120</property>

@@ -21,6 +21,7 @@
   </featureManager>
 
   <httpEndpoint id="defaultHttpEndpoint" host="localhost" httpPort="18080" httpsPort="-1"/>
+  <ltpa keysPassword="unused"/>
   <applicationMonitor updateTrigger="mbean"/>
 
   <!-- MicroProfile Config reads these. -->

@@ -7,7 +7,7 @@ import org.eclipse.microprofile.faulttolerance.Timeout;
 
 /**
  * The REST API for heartbeats: reads the liveness check of one node. The time-out is set to
- * {@code REQUEST_TIMEOUT_MILLISECONDS} in {@code microprofile-config.properties}; the client's connect and read
+ * {@code REQUEST_TIMEOUT_MILLISECONDS} by {@link io.replicatedlog.protocol.CallTimeout}; the client's connect and read
  * time-outs end a blocked socket call.
  */
 @Path("/health/live")

@@ -16,7 +16,7 @@ import org.eclipse.microprofile.faulttolerance.Timeout;
 /**
  * The REST API for calls to one node. {@code @Retry} covers brief failures, such as a kept-alive connection that the
  * other side has closed; the caller repeats calls after longer ones. {@code maxDuration} prevents a retry after a slow
- * failure. The time-out is set to {@code REQUEST_TIMEOUT_MILLISECONDS} in {@code microprofile-config.properties}. It
+ * failure. The time-out is set to {@code REQUEST_TIMEOUT_MILLISECONDS} by {@link CallTimeout}. It
  * ends the wait of the caller; the client's connect and read time-outs end a blocked socket call.
  */
 @Path("/api/v1/internal")
