@@ -22,6 +22,8 @@
 
   <httpEndpoint id="defaultHttpEndpoint" host="localhost" httpPort="18080" httpsPort="-1"/>
   <ltpa keysPassword="unused"/>
+  <!-- Arquillian deletes the WAR before the application stops, and the stop loads classes. -->
+  <applicationManager autoExpand="true"/>
   <applicationMonitor updateTrigger="mbean"/>
 
   <!-- MicroProfile Config reads these. -->
