@@ -29,35 +29,11 @@ paths:
         "message"; w and timeoutMs are in the query then. Every node takes appends: one that does not lead forwards them to
         the primary, or redirects with redirect=true (with curl: --location).
       parameters:
-        - name: w
-          in: query
-          description: "With application/x-ndjson: how many nodes must hold the messages; a number, majority or all"
-          schema: { type: string, default: majority }
-          example: majority
-        - name: timeoutMs
-          in: query
-          description: >-
-            With application/x-ndjson: how long to wait for w nodes, in milliseconds; by default, and at most, as long
-            as the node allows
-          schema: { type: integer, minimum: 0 }
-          example: 3000
-        - name: redirect
-          in: query
-          description: "true: a node that does not lead redirects to the primary instead of forwarding the request"
-          schema: { type: boolean, default: false }
-        - name: Idempotency-Key
-          in: header
-          description: >-
-            Identifies the append: sent again with the same key it is stored once. Take a random key for each append
-          schema: { type: string, maxLength: 200 }
-          example: 5b1c0e9e-8a54-4a5e-9d0c-3f1d6f7f0a77
-        - name: Idempotency-Since
-          in: header
-          description: >-
-            With a repeated append: the committed end offset that the client knew before it first sent this Idempotency-Key. If
-            the key may have been forgotten since, nothing is stored (409)
-          schema: { type: integer, format: int64, minimum: 0 }
-          example: 17
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeoutMs"
+        - $ref: "#/components/parameters/redirect"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Idempotency-Since"
         - name: If-Match
           in: header
           description: >-
@@ -89,36 +65,9 @@ paths:
                   "hello"
                   {"message":"world"}
       responses:
-        "200":
-          description: w nodes hold the messages
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/AppendAnswer" }
-              examples:
-                one message:
-                  value: { offset: 17, timestamp: 1767225600000, w: 2, acks: 2 }
-                several messages:
-                  value: { offset: 17, timestamp: 1767225600000, count: 2, w: 2, acks: 2 }
-        "202":
-          description: >-
-            The messages are in the log, but time ran out before w nodes held them. Replication continues; do not send
-            them again
-          headers:
-            Location: { $ref: "#/components/headers/appended" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/AppendAnswer" }
-              examples:
-                time ran out:
-                  value: { offset: 17, timestamp: 1767225600000, w: 3, acks: 2, satisfied: false }
-                time ran out for several:
-                  value: { offset: 17, timestamp: 1767225600000, count: 2, w: 3, acks: 2, satisfied: false }
-        "307":
-          description: "With redirect=true: another node leads"
-          headers:
-            Location:
-              description: The same path and query on the primary
-              schema: { type: string, format: uri }
+        "200": { $ref: "#/components/responses/appended" }
+        "202": { $ref: "#/components/responses/timedOut" }
+        "307": { $ref: "#/components/responses/redirected" }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
@@ -141,14 +90,8 @@ paths:
         Every message that this node holds at the moment of the call, in order, from the start of the log on; with from or
         limit a page of them, and the offset of the next one. Below the start 410. Every node answers.
       parameters:
-        - name: from
-          in: query
-          description: The first offset; by default the start of the log
-          schema: { type: integer, format: int64, minimum: 0 }
-        - name: limit
-          in: query
-          description: The most messages to return; by default all
-          schema: { type: integer, format: int64, minimum: 1 }
+        - $ref: "#/components/parameters/messagesFrom"
+        - $ref: "#/components/parameters/messagesLimit"
       responses:
         "200":
           description: The messages, streamed
@@ -170,14 +113,8 @@ paths:
       tags: [Log]
       summary: Get the end offset
       parameters:
-        - name: from
-          in: query
-          description: As for GET
-          schema: { type: integer, format: int64, minimum: 0 }
-        - name: limit
-          in: query
-          description: As for GET
-          schema: { type: integer, format: int64, minimum: 1 }
+        - $ref: "#/components/parameters/messagesFrom"
+        - $ref: "#/components/parameters/messagesLimit"
       responses:
         "200":
           description: The end offset of this node's log
@@ -201,37 +138,12 @@ paths:
         token expires. With waitMs the answer waits for an entry (long poll). Every node answers. With level=linearizable the page, or the lines, go at
         least as far as what was committed when the read came in; a node that cannot be sure of that refuses (503).
       parameters:
-        - name: from
-          in: query
-          description: "The first offset, by default the start of the log; end: entries from now on"
-          schema: { type: string }
-          example: "17"
-        - name: limit
-          in: query
-          description: The most entries to return; by default 1000 as JSON, and all as lines. JSON ends earlier once the messages have 16 MiB
-          schema: { type: integer, format: int64, minimum: 1 }
-          example: 100
-        - name: level
-          in: query
-          description: >-
-            local: entries that this node holds; committed: entries that a majority holds, as far as this node knows;
-            linearizable: all that were committed when the read came in (not for events)
-          schema: { $ref: "#/components/schemas/level" }
-        - name: waitMs
-          in: query
-          description: >-
-            How long to wait for an entry at from, in milliseconds; a minute at most, unless configured otherwise
-          schema: { type: integer, minimum: 0, default: 0 }
-          example: 30000
-        - name: Last-Event-ID
-          in: header
-          description: "For events: the id of the last event received; the stream resumes after it, and from is ignored"
-          schema: { type: string }
-          example: "17"
-        - name: lastEventId
-          in: query
-          description: The same as Last-Event-ID, for libraries that cannot send headers
-          schema: { type: string }
+        - $ref: "#/components/parameters/entriesFrom"
+        - $ref: "#/components/parameters/entriesLimit"
+        - $ref: "#/components/parameters/entriesLevel"
+        - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/Last-Event-ID"
+        - $ref: "#/components/parameters/lastEventId"
       responses:
         "200":
           description: The entries
@@ -307,24 +219,10 @@ paths:
       tags: [Log]
       summary: Get the end offset
       parameters:
-        - name: from
-          in: query
-          description: As for GET
-          schema: { type: string }
-        - name: limit
-          in: query
-          description: As for GET
-          schema: { type: integer, format: int64, minimum: 1 }
-        - name: level
-          in: query
-          description: >-
-            local: entries that this node holds; committed: entries that a majority holds, as far as this node knows;
-            linearizable: all that were committed when the request came in
-          schema: { $ref: "#/components/schemas/level" }
-        - name: waitMs
-          in: query
-          description: As for GET
-          schema: { type: integer, minimum: 0, default: 0 }
+        - $ref: "#/components/parameters/entriesFrom"
+        - $ref: "#/components/parameters/entriesLimit"
+        - $ref: "#/components/parameters/entriesLevel"
+        - $ref: "#/components/parameters/waitMs"
       responses:
         "200":
           description: The end offset at that level
@@ -407,32 +305,12 @@ paths:
       description: >-
         Appends messages with the name of a stream, like /api/v1/append. A stream needs no creation.
       parameters:
-        - name: name
-          in: path
-          required: true
-          description: "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :"
-          schema: { type: string, pattern: "^[A-Za-z0-9_.~:-]{1,200}$" }
-          example: order-17
-        - name: w
-          in: query
-          description: "With application/x-ndjson: how many nodes must store the messages; a number, majority or all"
-          schema: { type: string, default: majority }
-        - name: timeoutMs
-          in: query
-          description: "With application/x-ndjson: when to answer at the latest, in milliseconds"
-          schema: { type: integer, minimum: 0 }
-        - name: redirect
-          in: query
-          description: "true: a node that is not the primary redirects to it instead of forwarding the request"
-          schema: { type: boolean, default: false }
-        - name: Idempotency-Key
-          in: header
-          description: As for /api/v1/append
-          schema: { type: string, maxLength: 200 }
-        - name: Idempotency-Since
-          in: header
-          description: As for /api/v1/append
-          schema: { type: integer, format: int64, minimum: 0 }
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeoutMs"
+        - $ref: "#/components/parameters/redirect"
+        - $ref: "#/components/parameters/Idempotency-Key"
+        - $ref: "#/components/parameters/Idempotency-Since"
         - name: If-Match
           in: header
           description: >-
@@ -461,24 +339,9 @@ paths:
                   "paid"
                   "shipped"
       responses:
-        "200":
-          description: w nodes have stored the messages
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/AppendAnswer" }
-        "202":
-          description: As for /api/v1/append
-          headers:
-            Location: { $ref: "#/components/headers/appended" }
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/AppendAnswer" }
-        "307":
-          description: "With redirect=true: another node is the primary"
-          headers:
-            Location:
-              description: The same path and query on the primary
-              schema: { type: string, format: uri }
+        "200": { $ref: "#/components/responses/appended" }
+        "202": { $ref: "#/components/responses/timedOut" }
+        "307": { $ref: "#/components/responses/redirected" }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
@@ -500,39 +363,18 @@ paths:
         text/event-stream, as for /api/v1/entries. Offsets are those of the log, so there are gaps between them. A stream without entries is
         empty, not unknown.
       parameters:
-        - name: name
-          in: path
-          required: true
-          description: "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :"
-          schema: { type: string, pattern: "^[A-Za-z0-9_.~:-]{1,200}$" }
-          example: order-17
-        - name: from
-          in: query
-          description: "The first offset, by default the start of the log; last: only the newest entry, or events from it on; end: entries from now on"
-          schema: { type: string }
-          example: "17"
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/streamFrom"
         - name: limit
           in: query
           description: >-
             The most entries to return. As JSON from 1 to 10,000, by default 1,000, and a page ends earlier once the messages have
             16 MiB; as lines all by default
           schema: { type: integer, format: int32, minimum: 1 }
-        - name: level
-          in: query
-          description: "committed, the default, or linearizable: all that were committed when the request came in"
-          schema: { type: string, enum: [committed, linearizable], default: committed }
-        - name: waitMs
-          in: query
-          description: How long to wait for an entry, in milliseconds; a minute at most, unless configured otherwise
-          schema: { type: integer, minimum: 0, default: 0 }
-        - name: Last-Event-ID
-          in: header
-          description: "For events: the id of the last event received; the stream resumes after it, and from is ignored"
-          schema: { type: string }
-        - name: lastEventId
-          in: query
-          description: The same as Last-Event-ID, for libraries that cannot send headers
-          schema: { type: string }
+        - $ref: "#/components/parameters/streamLevel"
+        - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/Last-Event-ID"
+        - $ref: "#/components/parameters/lastEventId"
       responses:
         "200":
           description: The entries
@@ -579,29 +421,14 @@ paths:
       tags: [Streams]
       summary: Get the offset from which a stream has no entries yet
       parameters:
-        - name: name
-          in: path
-          required: true
-          description: "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :"
-          schema: { type: string, pattern: "^[A-Za-z0-9_.~:-]{1,200}$" }
-          example: order-17
-        - name: from
-          in: query
-          description: "The first offset, by default the start of the log; last: only the newest entry; end: entries from now on"
-          schema: { type: string }
-          example: "17"
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/streamFrom"
         - name: limit
           in: query
           description: The most entries to return, from 1 to 10,000; by default 1,000. A page ends earlier once the messages have 16 MiB
           schema: { type: integer, format: int32, minimum: 1 }
-        - name: level
-          in: query
-          description: "committed, the default, or linearizable: all that were committed when the request came in"
-          schema: { type: string, enum: [committed, linearizable], default: committed }
-        - name: waitMs
-          in: query
-          description: How long to wait for an entry, in milliseconds; a minute at most, unless configured otherwise
-          schema: { type: integer, minimum: 0, default: 0 }
+        - $ref: "#/components/parameters/streamLevel"
+        - $ref: "#/components/parameters/waitMs"
       responses:
         "200":
           description: The ETag has the offset for If-Match
@@ -1008,6 +835,107 @@ components:
       scheme: bearer
       description: Required where replicatedlog.cluster-secret is configured
 
+  parameters:
+    w:
+      name: w
+      in: query
+      description: "With application/x-ndjson: how many nodes must hold the messages; a number, majority or all"
+      schema: { type: string, default: majority }
+      example: majority
+    timeoutMs:
+      name: timeoutMs
+      in: query
+      description: >-
+        With application/x-ndjson: how long to wait for w nodes, in milliseconds; by default, and at most, as long
+        as the node allows
+      schema: { type: integer, minimum: 0 }
+      example: 3000
+    redirect:
+      name: redirect
+      in: query
+      description: "true: a node that is not the primary redirects to it instead of forwarding the request"
+      schema: { type: boolean, default: false }
+    Idempotency-Key:
+      name: Idempotency-Key
+      in: header
+      description: >-
+        Identifies the append: sent again with the same key it is stored once. Take a random key for each append
+      schema: { type: string, maxLength: 200 }
+      example: 5b1c0e9e-8a54-4a5e-9d0c-3f1d6f7f0a77
+    Idempotency-Since:
+      name: Idempotency-Since
+      in: header
+      description: >-
+        With a repeated append: the committed end offset that the client knew before it first sent this Idempotency-Key. If
+        the key may have been forgotten since, nothing is stored (409)
+      schema: { type: integer, format: int64, minimum: 0 }
+      example: 17
+    messagesFrom:
+      name: from
+      in: query
+      description: The first offset; by default the start of the log
+      schema: { type: integer, format: int64, minimum: 0 }
+    messagesLimit:
+      name: limit
+      in: query
+      description: The most messages to return; by default all
+      schema: { type: integer, format: int64, minimum: 1 }
+    entriesFrom:
+      name: from
+      in: query
+      description: "The first offset, by default the start of the log; end: entries from now on"
+      schema: { type: string }
+      example: "17"
+    entriesLimit:
+      name: limit
+      in: query
+      description: The most entries to return; by default 1000 as JSON, and all as lines. JSON ends earlier once the messages have 16 MiB
+      schema: { type: integer, format: int64, minimum: 1 }
+      example: 100
+    entriesLevel:
+      name: level
+      in: query
+      description: >-
+        local: entries that this node holds; committed: entries that a majority holds, as far as this node knows;
+        linearizable: all that were committed when the read came in (not for events)
+      schema: { $ref: "#/components/schemas/level" }
+    waitMs:
+      name: waitMs
+      in: query
+      description: >-
+        How long to wait for an entry at or after from, in milliseconds; a minute at most, unless configured otherwise
+      schema: { type: integer, minimum: 0, default: 0 }
+      example: 30000
+    Last-Event-ID:
+      name: Last-Event-ID
+      in: header
+      description: "For events: the id of the last event received; the stream resumes after it, and from is ignored"
+      schema: { type: string }
+      example: "17"
+    lastEventId:
+      name: lastEventId
+      in: query
+      description: The same as Last-Event-ID, for libraries that cannot send headers
+      schema: { type: string }
+    stream:
+      name: name
+      in: path
+      required: true
+      description: "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :"
+      schema: { type: string, pattern: "^[A-Za-z0-9_.~:-]{1,200}$" }
+      example: order-17
+    streamFrom:
+      name: from
+      in: query
+      description: "The first offset, by default the start of the log; last: only the newest entry, or events from it on; end: entries from now on"
+      schema: { type: string }
+      example: "17"
+    streamLevel:
+      name: level
+      in: query
+      description: "committed, the default, or linearizable: all that were committed when the request came in"
+      schema: { type: string, enum: [committed, linearizable], default: committed }
+
   headers:
     start:
       description: The start offset of this node's log
@@ -1023,6 +951,36 @@ components:
       schema: { type: string, examples: [/api/v1/entries/17] }
 
   responses:
+    appended:
+      description: w nodes hold the messages
+      content:
+        application/json:
+          schema: { $ref: "#/components/schemas/AppendAnswer" }
+          examples:
+            one message:
+              value: { offset: 17, timestamp: 1767225600000, w: 2, acks: 2 }
+            several messages:
+              value: { offset: 17, timestamp: 1767225600000, count: 2, w: 2, acks: 2 }
+    timedOut:
+      description: >-
+        The messages are in the log, but time ran out before w nodes held them. Replication continues; do not send
+        them again
+      headers:
+        Location: { $ref: "#/components/headers/appended" }
+      content:
+        application/json:
+          schema: { $ref: "#/components/schemas/AppendAnswer" }
+          examples:
+            time ran out:
+              value: { offset: 17, timestamp: 1767225600000, w: 3, acks: 2, satisfied: false }
+            time ran out for several:
+              value: { offset: 17, timestamp: 1767225600000, count: 2, w: 3, acks: 2, satisfied: false }
+    redirected:
+      description: "With redirect=true: another node is the primary"
+      headers:
+        Location:
+          description: The same path and query on the primary
+          schema: { type: string, format: uri }
     node:
       description: >-
         What has become of the node; with 202, a majority of the members has not stored that yet, and a primary that fails

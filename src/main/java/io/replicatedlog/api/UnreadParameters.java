@@ -6,7 +6,6 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Priorities;
 import jakarta.ws.rs.QueryParam;
@@ -25,8 +24,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Refuses unknown and repeated query parameters, matrix parameters, and conditions that a change does not check, so that a client does not believe that an ignored option was applied. Calls between
- * nodes are exempt, because a newer node may send more parameters. Thread-safe.
+ * Refuses unknown and repeated query parameters, matrix parameters, and conditions that a change does not check, so that
+ * a client does not believe that an ignored option was applied. Known are annotated parameters and those of {@link Reads}.
+ * Calls between nodes are exempt, because a newer node may send more parameters. Thread-safe.
  */
 @Provider
 @Priority(Priorities.USER - 1) // before a filter of the platform that reads the URL
@@ -62,9 +62,12 @@ public class UnreadParameters implements ContainerRequestFilter {
             return;
         }
         Method method = resource.getResourceMethod();
-        Set<String> known = read.computeIfAbsent(method, UnreadParameters::parameters);
         if (method.getDeclaringClass().isAnnotationPresent(FromNodes.class)) {
             return;
+        }
+        Set<String> known = new TreeSet<>(read.computeIfAbsent(method, UnreadParameters::parameters));
+        if (request.getProperty(Reads.OF_BODY) instanceof Reads body) {
+            known.addAll(List.of(body.query()));
         }
         given.forEach((name, values) -> {
             if (!known.contains(name) && !name.equals(CACHE_BUSTER)) {
@@ -82,10 +85,8 @@ public class UnreadParameters implements ContainerRequestFilter {
     }
 
     private void requireChecked(String condition) {
-        boolean isChecked = Stream.of(resource.getResourceMethod().getParameters())
-                .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(HeaderParam.class)))
-                .anyMatch(header -> header.value().equals(condition));
-        if (!isChecked) {
+        Reads reads = resource.getResourceMethod().getAnnotation(Reads.class);
+        if (reads == null || !List.of(reads.headers()).contains(condition)) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_CONDITION,
                     "This request cannot check " + condition
@@ -105,9 +106,11 @@ public class UnreadParameters implements ContainerRequestFilter {
     }
 
     private static Set<String> parameters(Method method) {
-        return Stream.of(method.getParameters())
-                .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(QueryParam.class)))
-                .map(QueryParam::value)
+        return Stream.concat(
+                        Stream.of(method.getParameters())
+                                .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(QueryParam.class)))
+                                .map(QueryParam::value),
+                        Stream.ofNullable(method.getAnnotation(Reads.class)).flatMap(reads -> Stream.of(reads.query())))
                 .collect(toCollection(TreeSet::new));
     }
 }

@@ -128,8 +128,8 @@ public final class JsonBody {
         return "Invalid JSON at " + line + "column " + at.getColumnNumber() + ": ";
     }
 
-    /** Reads the members and the end of an object whose start has been consumed. */
-    public static void readObject(JsonParser parser, Member member) {
+    /** Reads the members and the end of an object whose start has been consumed. Returns the names of the members. */
+    public static Set<String> readObject(JsonParser parser, Member member) {
         Set<String> seen = new HashSet<>();
         for (Event event = parser.next(); event != Event.END_OBJECT; event = parser.next()) {
             String name = parser.getString();
@@ -145,6 +145,7 @@ public final class JsonBody {
             }
             member.read(name, parser.next(), parser);
         }
+        return seen;
     }
 
     /** Reads a body with exactly one member, the URL of a node. The URL is not validated. */

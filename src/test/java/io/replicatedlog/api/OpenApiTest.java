@@ -1,14 +1,6 @@
 package io.replicatedlog.api;
 
-import io.replicatedlog.api.append.AppendRequest;
-import io.replicatedlog.api.append.AppendAnswer;
-import io.replicatedlog.api.read.EntriesResource;
-import io.replicatedlog.api.read.StreamsResource;
-import io.replicatedlog.api.peer.ReplicateRequest;
-import io.replicatedlog.api.admin.ClusterDocuments;
-import io.replicatedlog.api.admin.MemberNodes;
 import static io.replicatedlog.http.Requests.MAX_MESSAGE_BYTES;
-import static io.replicatedlog.http.Requests.config;
 import static io.replicatedlog.http.Requests.utf8;
 import static java.util.Map.entry;
 import static java.util.stream.Collectors.toCollection;
@@ -17,6 +9,12 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.api.Operations.Operation;
+import io.replicatedlog.api.admin.ClusterDocuments;
+import io.replicatedlog.api.admin.MemberNodes;
+import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.peer.ReplicateRequest;
+import io.replicatedlog.api.read.EntriesResource;
+import io.replicatedlog.api.read.StreamsResource;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem.Appended;
 import io.replicatedlog.http.ProblemType;
@@ -116,7 +114,7 @@ class OpenApiTest {
         JsonArray parameters = described(operation).containsKey("parameters")
                 ? described(operation).getJsonArray("parameters")
                 : JsonValue.EMPTY_JSON_ARRAY;
-        List<JsonObject> described = parameters.getValuesAs(JsonObject.class);
+        List<JsonObject> described = parameters.getValuesAs(ApiDescription::resolved);
 
         assertThat(described)
                 .extracting(parameter -> parameter.getString("in") + " " + parameter.getString("name"))
@@ -279,21 +277,9 @@ class OpenApiTest {
     }
 
     @Test
-    void shouldShowBodiesThatAreAccepted() {
-        String append = "/paths/~1api~1v1~1append/post/requestBody/content/";
+    void shouldShowBodiesOfNodesThatAreAccepted() {
         String replicate = "/paths/~1api~1v1~1internal~1replicate/post/requestBody/content/";
 
-        assertThat(examples(append + "application~1json"))
-                .isNotEmpty()
-                .allSatisfy(body -> assertThat(AppendRequest.parse(utf8(body.toString()), config(), 3)
-                                .messages())
-                        .isNotEmpty());
-        assertThat(examples(append + "application~1x-ndjson"))
-                .isNotEmpty()
-                .allSatisfy(body -> assertThat(
-                                AppendRequest.parseLines(utf8(((JsonString) body).getString()), null, null, config(), 3)
-                                        .messages())
-                        .hasSize(2));
         assertThat(examples(replicate + "application~1json"))
                 .isNotEmpty()
                 .allSatisfy(body -> assertThat(ReplicateRequest.parse(utf8(body.toString()), MAX_MESSAGE_BYTES)

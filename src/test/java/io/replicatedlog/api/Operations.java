@@ -1,6 +1,5 @@
 package io.replicatedlog.api;
 
-import io.replicatedlog.api.append.WarmUp;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toCollection;
 import static java.util.stream.Collectors.toList;
@@ -10,17 +9,13 @@ import static java.util.stream.Collectors.toSet;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.replicatedlog.api.append.WarmUp;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.protocol.Batch;
 import jakarta.annotation.security.RolesAllowed;
-import jakarta.ws.rs.Consumes;
-import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Path;
-import jakarta.ws.rs.PathParam;
-import jakarta.ws.rs.QueryParam;
 import java.io.InputStream;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.EnumSet;
@@ -98,7 +93,8 @@ final class Operations {
     private static Stream<Operation> of(Class<?> resource) {
         return Stream.of(resource.getDeclaredMethods())
                 .filter(method -> httpMethod(method).isPresent())
-                .filter(method -> !HIDDEN.contains(name(resource, method) + " " + String.join(",", consumes(method))))
+                .filter(method ->
+                        !HIDDEN.contains(name(resource, method) + " " + String.join(",", Signatures.consumes(method))))
                 .collect(groupingBy(method -> name(resource, method), TreeMap::new, toList()))
                 .entrySet()
                 .stream()
@@ -109,7 +105,7 @@ final class Operations {
      * One method of one path.
      *
      * @param name such as {@code GET /api/v1/messages}
-     * @param forms the Java methods, one for each media type
+     * @param forms the Java methods
      */
     record Operation(String name, Class<?> resource, List<Method> forms) {
 
@@ -124,16 +120,14 @@ final class Operations {
         /** The parameters in the form {@code query from}. */
         Set<String> parameters() {
             return forms.stream()
-                    .flatMap(form -> Stream.of(form.getParameterAnnotations()).flatMap(Stream::of))
-                    .map(Operations::parameter)
-                    .flatMap(Optional::stream)
+                    .flatMap(form -> Signatures.parameters(form, ""))
                     .collect(toCollection(TreeSet::new));
         }
 
         /** The media types of the body. */
         Set<String> consumes() {
             return forms.stream()
-                    .flatMap(form -> Operations.consumes(form).stream())
+                    .flatMap(form -> Signatures.consumes(form).stream())
                     .collect(toSet());
         }
 
@@ -183,20 +177,5 @@ final class Operations {
                 .flatMap(Stream::ofNullable)
                 .map(HttpMethod::value)
                 .findFirst();
-    }
-
-    private static List<String> consumes(Method method) {
-        Consumes consumes = method.getAnnotation(Consumes.class);
-        return consumes == null ? List.of() : List.of(consumes.value());
-    }
-
-    private static Optional<String> parameter(Annotation annotation) {
-        if (annotation instanceof QueryParam query) {
-            return Optional.of("query " + query.value());
-        }
-        if (annotation instanceof HeaderParam header) {
-            return Optional.of("header " + header.value());
-        }
-        return annotation instanceof PathParam path ? Optional.of("path " + path.value()) : Optional.empty();
     }
 }

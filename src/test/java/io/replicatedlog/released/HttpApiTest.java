@@ -3,16 +3,12 @@ package io.replicatedlog.released;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.replicatedlog.api.Signatures;
 import io.replicatedlog.http.ProblemType;
-import jakarta.ws.rs.Consumes;
-import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Path;
-import jakarta.ws.rs.PathParam;
-import jakarta.ws.rs.QueryParam;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -74,33 +70,20 @@ class HttpApiTest {
                         Stream.ofNullable(annotation.annotationType().getAnnotation(HttpMethod.class)))
                 .map(HttpMethod::value)
                 .findFirst();
-        Consumes body = method.getAnnotation(Consumes.class);
+        List<String> types = Signatures.consumes(method).isEmpty() ? List.of("") : Signatures.consumes(method);
         return verb.stream()
-                .map(name -> name + " /api" + path(resource) + path(method))
-                .flatMap(operation -> body == null
-                        ? Stream.of(operation)
-                        : Stream.of(body.value()).map(type -> operation + " with " + type))
-                .flatMap(operation -> Stream.concat(
-                        Stream.of(operation),
-                        Stream.of(method.getParameterAnnotations())
-                                .flatMap(Stream::of)
-                                .flatMap(HttpApiTest::parameter)
-                                .map(parameter -> operation + " has " + parameter)));
+                .flatMap(name -> types.stream().flatMap(type -> {
+                    String operation =
+                            name + " /api" + path(resource) + path(method) + (type.isEmpty() ? "" : " with " + type);
+                    return Stream.concat(
+                            Stream.of(operation),
+                            Signatures.parameters(method, type).map(parameter -> operation + " has " + parameter));
+                }));
     }
 
     private static String path(AnnotatedElement element) {
         Path path = element.getAnnotation(Path.class);
         return path == null ? "" : path.value();
-    }
-
-    private static Stream<String> parameter(Annotation annotation) {
-        if (annotation instanceof QueryParam query) {
-            return Stream.of("query " + query.value());
-        }
-        if (annotation instanceof HeaderParam header) {
-            return Stream.of("header " + header.value());
-        }
-        return annotation instanceof PathParam path ? Stream.of("path " + path.value()) : Stream.empty();
     }
 
     private void describe(String operation, Map<String, Object> described) {

@@ -23,7 +23,7 @@ public record AppendAnswer(long offset, long timestamp, Integer count, int w, in
     }
 
     /** Serializes to JSON without binding, which takes a tenth of the time of an append. */
-    public ShortBody toBody() {
+    ShortBody toBody() {
         StringBuilder json = new StringBuilder(96)
                 .append("{\"offset\":")
                 .append(offset)
@@ -43,7 +43,7 @@ public record AppendAnswer(long offset, long timestamp, Integer count, int w, in
      * @param outcome of the last message
      * @param count of messages
      */
-    public static AppendAnswer of(Outcome outcome, long timestamp, int count, boolean isBulk) {
+    static AppendAnswer of(Outcome outcome, long timestamp, int count, boolean isBulk) {
         return new AppendAnswer(
                 outcome.offset() - (count - 1),
                 timestamp,

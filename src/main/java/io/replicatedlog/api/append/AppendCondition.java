@@ -3,6 +3,7 @@ package io.replicatedlog.api.append;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.primary.Append;
+import io.replicatedlog.primary.AppendStreams;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -47,6 +48,36 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
                 ends(ifMatches));
     }
 
+    /**
+     * Parses what an append to one stream expects of it.
+     *
+     * @param ifMatches {@code "17"}: the stream has no entry at or after this offset
+     * @param ifNoneMatches {@code *}: the stream is empty
+     * @return as in {@link AppendStreams}; empty for no condition
+     * @throws BadRequestProblem if a header is malformed, or both are there
+     */
+    static OptionalLong ofStream(List<String> ifMatches, List<String> ifNoneMatches) {
+        if (ifNoneMatches.isEmpty()) {
+            Set<Long> ends = ends(ifMatches);
+            if (isAny(ifMatches) || ends.contains(NO_END)) { // "*" would ask for a stream with entries
+                throw new BadRequestProblem(
+                        ProblemType.INVALID_CONDITION,
+                        "If-Match must be the \"next\" of an earlier read of the stream in quotes, such as If-Match: \"17\"");
+            }
+            return ends.stream().mapToLong(Long::longValue).max();
+        }
+        if (!ifMatches.isEmpty() || !isAny(ifNoneMatches)) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_CONDITION,
+                    "Send If-None-Match: * to append only to an empty stream, or If-Match with the \"next\" of an earlier read");
+        }
+        return OptionalLong.of(AppendStreams.EMPTY);
+    }
+
+    private static boolean isAny(List<String> tags) {
+        return tags.size() == 1 && tags.get(0).strip().equals("*");
+    }
+
     private static String key(List<String> values) {
         Matcher header = KEY.matcher(values.get(0).strip());
         if (values.size() == 1 && header.matches()) {
@@ -73,8 +104,8 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
     }
 
     /** Reads a list of entity tags. A tag that is not an offset matches no end. */
-    static Set<Long> ends(List<String> values) {
-        if (values.isEmpty() || values.size() == 1 && values.get(0).strip().equals("*")) {
+    private static Set<Long> ends(List<String> values) {
+        if (values.isEmpty() || isAny(values)) {
             return Set.of();
         }
         String list = String.join(",", values);

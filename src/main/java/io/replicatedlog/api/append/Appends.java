@@ -1,9 +1,9 @@
 package io.replicatedlog.api.append;
 
-import io.replicatedlog.api.Forwarder;
-import io.replicatedlog.api.ProblemMapper;
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.WaitingClients;
@@ -12,29 +12,32 @@ import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Members;
+import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import jakarta.servlet.http.HttpServletRequest;
-import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Appends the messages of a request if this node is the primary, or forwards the request to it. Thread-safe. */
 @ApplicationScoped
 class Appends {
 
     @Inject
+    private NodeConfig config;
+
+    @Inject
     private RequestBodies bodies;
+
+    @Inject
+    private BodyFormats formats;
 
     @Inject
     private ReplicatedLogNode node;
@@ -48,25 +51,7 @@ class Appends {
     @Inject
     private WaitingClients clients;
 
-    /**
-     * The parts of a request that are the same for each form of its body.
-     *
-     * @param stream the name in the URL; empty if there is none
-     * @param redirects whether a node that is not the primary answers with a redirect
-     */
-    record Request(UriInfo uri, HttpHeaders headers, HttpServletRequest http, String stream, boolean redirects) {}
-
-    /**
-     * Answers an append.
-     *
-     * @param parse makes an append of a body and the number of members
-     */
-    CompletionStage<Response> append(
-            Request request,
-            Supplier<AppendCondition> condition,
-            InputStream body,
-            BiFunction<byte[], Integer, AppendRequest> parse)
-            throws IOException {
+    CompletionStage<Response> append(AppendParameters request, InputStream body) throws IOException {
         boolean isForwarded = request.headers().getHeaderString(Forwarder.FORWARDED) != null;
         Client client = Client.of(request.http());
         Optional<Members> members = node.primaryLog().members(); // empty unless this node is the primary
@@ -74,10 +59,13 @@ class Appends {
         try {
             if (members.isPresent()) {
                 int nodes = members.get().list().size();
-                AppendCondition conditions = condition.get();
+                AppendCondition condition = request.condition();
+                BodyFormat format = formats.of(request.headers().getMediaType());
+                UnaryOperator<String> query = request.uri().getQueryParameters()::getFirst;
                 SpanContext trace = Tracing.current(); // of this thread; the body may be read on another one
-                answered = bodies.read(body, bytes -> parse.apply(bytes, nodes))
-                        .thenCompose(read -> append(read, conditions, trace, client));
+                answered = bodies.read(body, bytes -> format.decode(bytes, query, config, nodes))
+                        .thenCompose(read ->
+                                append(read.to(request.stream(), request.expected()), condition, trace, client));
             } else {
                 answered = secondary.append(request, isForwarded, body, client);
             }

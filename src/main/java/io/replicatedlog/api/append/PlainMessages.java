@@ -11,9 +11,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * A fast parser for the list of messages at the beginning of a body, in the form that programs write:
- * {@code {"messages":["a","b"]}, without spaces. It copies each message from the body; a JSON parser takes ten times as
- * long, which is half of the primary's work for a bulk append.
+ * The fast parser of {@link JsonFormat} for the list of messages at the beginning of a body, in the form that programs
+ * write: {@code {"messages":["a","b"]}, without spaces. It copies each message from the body; a JSON parser takes ten
+ * times as long, which is half of the primary's work for a bulk append.
  */
 final class PlainMessages {
 
@@ -33,10 +33,10 @@ final class PlainMessages {
     private static final long HIGHEST = 0x80;
 
     private final byte[] body;
-    private final AppendMessages messages;
+    private final AppendRequest.Builder messages;
     private int at = START.length;
 
-    private PlainMessages(byte[] body, AppendMessages messages) {
+    private PlainMessages(byte[] body, AppendRequest.Builder messages) {
         this.body = body;
         this.messages = messages;
     }
@@ -48,7 +48,7 @@ final class PlainMessages {
      * @return the object without its list; empty if the body has any other form, which the JSON parser then reads
      *     or refuses
      */
-    static Optional<byte[]> read(byte[] body, AppendMessages messages) {
+    static Optional<byte[]> read(byte[] body, AppendRequest.Builder messages) {
         if (body.length < START.length || Arrays.mismatch(body, 0, START.length, START, 0, START.length) >= 0) {
             return Optional.empty();
         }

@@ -35,8 +35,8 @@ class SecondaryAppends {
             HttpHeaders.AUTHORIZATION,
             HttpHeaders.IF_MATCH,
             HttpHeaders.IF_NONE_MATCH,
-            AppendResource.IDEMPOTENCY_KEY,
-            AppendResource.IDEMPOTENCY_SINCE,
+            AppendParameters.IDEMPOTENCY_KEY,
+            AppendParameters.IDEMPOTENCY_SINCE,
             "traceparent",
             "tracestate");
 
@@ -63,7 +63,7 @@ class SecondaryAppends {
      *
      * @param isForwarded whether another node has forwarded the request already; then this node does not
      */
-    CompletionStage<Response> append(Appends.Request request, boolean isForwarded, InputStream body, Client client)
+    CompletionStage<Response> append(AppendParameters request, boolean isForwarded, InputStream body, Client client)
             throws IOException {
         Optional<URI> primary = leadership.primary().map(Member::url).filter(url -> !url.equals(config.url()));
         if (primary.isEmpty() || isForwarded) {

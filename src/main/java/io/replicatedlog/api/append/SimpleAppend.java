@@ -1,15 +1,19 @@
 package io.replicatedlog.api.append;
 
-import java.util.Map;
-import jakarta.json.stream.JsonGeneratorFactory;
-import jakarta.json.Json;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
+import jakarta.json.Json;
 import jakarta.json.stream.JsonGenerator;
+import jakarta.json.stream.JsonGeneratorFactory;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;
 import java.io.StringWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,28 +39,23 @@ record SimpleAppend(String message, String stream, String options) {
         if (body.length > MAX_BYTES) {
             return Optional.empty();
         }
-        String[] message = {null};
-        String[] stream = {target};
+        MessageFields fields = new MessageFields(maxMessageBytes, "an append of one message");
         StringBuilder options = new StringBuilder();
         try {
             JsonBody.parse(body, (name, value, parser) -> {
                 switch (name) {
-                    case "message" -> message[0] = JsonBody.message(value, parser, maxMessageBytes);
-                    case "stream" -> {
-                        stream[0] = AppendMessages.stream(value, parser);
-                        if (!target.isEmpty() && !stream[0].equals(target)) {
-                            throw BadRequestProblem.unread(name, "an append to " + target);
-                        }
-                    }
                     case "w", "timeoutMs" ->
                         options.append(",\"").append(name).append("\":").append(option(name, value, parser));
-                    default -> throw BadRequestProblem.unread(name, "an append of one message");
+                    default -> fields.read(name, value, parser);
                 }
             });
         } catch (BadRequestProblem e) {
             return Optional.empty();
         }
-        return Optional.ofNullable(message[0]).map(text -> new SimpleAppend(text, stream[0], options.toString()));
+        String stream = fields.stream().isEmpty() ? target : fields.stream();
+        return fields.message() != null && (target.isEmpty() || target.equals(stream))
+                ? Optional.of(new SimpleAppend(fields.message(), stream, options.toString()))
+                : Optional.empty();
     }
 
     private static String option(String name, Event value, JsonParser parser) {
@@ -85,18 +84,13 @@ record SimpleAppend(String message, String stream, String options) {
                 write(json, appends);
             } else {
                 json.writeStartArray("entries");
-                for (int i = 0; i < appends.size(); ) {
-                    String stream = appends.get(i).stream();
-                    int end = i + 1;
-                    while (end < appends.size() && appends.get(end).stream().equals(stream)) {
-                        end++;
-                    }
-                    json.writeStartObject();
-                    write(json, stream);
-                    write(json, appends.subList(i, end));
-                    json.writeEnd();
-                    i = end;
-                }
+                appends.stream()
+                        .collect(groupingBy(SimpleAppend::stream, LinkedHashMap::new, toList()))
+                        .forEach((stream, messages) -> {
+                            write(json.writeStartObject(), stream);
+                            write(json, messages);
+                            json.writeEnd();
+                        });
                 json.writeEnd();
             }
             json.writeEnd();

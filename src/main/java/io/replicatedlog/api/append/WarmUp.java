@@ -1,9 +1,9 @@
 package io.replicatedlog.api.append;
 
-import io.replicatedlog.api.ProblemMapper;
-import io.replicatedlog.api.FromNodes;
 import com.sun.management.OperatingSystemMXBean;
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.FromNodes;
+import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.Append;
@@ -71,7 +71,7 @@ public class WarmUp {
     /** Appends as {@link AppendResource} does. */
     @POST
     public CompletionStage<Response> append(InputStream body) throws IOException {
-        return bodies.read(body, bytes -> AppendRequest.parse(bytes, configured.get(), 1))
+        return bodies.read(body, bytes -> new JsonFormat().decode(bytes, name -> null, configured.get(), 1))
                 .thenCompose(read -> scratch.append(Append.of(read.messages(), read.w()), read.timeoutMs())
                         .outcome())
                 .thenApply(outcome -> Response.ok(

@@ -1,12 +1,12 @@
 package io.replicatedlog.api.append;
 
-import io.replicatedlog.api.read.EntryJson;
 import static io.replicatedlog.http.Requests.refuses;
 import static io.replicatedlog.http.Requests.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.api.read.EntryJson;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
@@ -14,6 +14,9 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfigReader;
+import io.replicatedlog.system.fixture.ApiDescription;
+import jakarta.json.JsonString;
+import jakarta.json.JsonValue;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -53,10 +56,7 @@ class AppendRequestTest {
     void shouldUseTheConfiguredDefaultWriteConcern(String configured, int nodes) {
         NodeConfig config = config(configured);
 
-        assertThat(AppendRequest.parse(utf8("{\"message\":\"a\"}"), config, NODES)
-                        .w()
-                        .nodes())
-                .isEqualTo(nodes);
+        assertThat(json(utf8("{\"message\":\"a\"}"), config, NODES).w().nodes()).isEqualTo(nodes);
     }
 
     /** The members may differ from the configured ones. */
@@ -66,13 +66,12 @@ class AppendRequestTest {
         byte[] five = utf8("{\"message\":\"a\",\"w\":5}");
         byte[] byDefault = utf8("{\"message\":\"a\"}");
 
-        assertThat(AppendRequest.parse(all, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
-        assertThat(AppendRequest.parse(five, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
-        assertThat(AppendRequest.parse(byDefault, CONFIG, 5).w()).isEqualTo(WriteQuorum.majority(5));
-        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> AppendRequest.parse(five, CONFIG, 4));
-        assertThat(AppendRequest.parseLines(utf8("\"a\""), "5", null, CONFIG, 5).w())
-                .isEqualTo(new WriteQuorum(5));
-        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> AppendRequest.parseLines(utf8("\"a\""), "5", null, CONFIG, 4));
+        assertThat(json(all, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
+        assertThat(json(five, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
+        assertThat(json(byDefault, CONFIG, 5).w()).isEqualTo(WriteQuorum.majority(5));
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> json(five, CONFIG, 4));
+        assertThat(lines(utf8("\"a\""), "5", null, CONFIG, 5).w()).isEqualTo(new WriteQuorum(5));
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> lines(utf8("\"a\""), "5", null, CONFIG, 4));
     }
 
     /** The client named no write concern, so the request must not fail because an operator has removed a member. */
@@ -81,14 +80,10 @@ class AppendRequestTest {
         NodeConfig config = config("3");
         byte[] append = utf8("{\"message\":\"a\"}");
 
-        assertThat(AppendRequest.parse(append, config, 2).w()).isEqualTo(new WriteQuorum(2));
-        assertThat(AppendRequest.parseLines(utf8("\"a\""), null, null, config, 1)
-                        .w())
-                .isEqualTo(new WriteQuorum(1));
-        assertThat(AppendRequest.parse(append, config, 5).w()).isEqualTo(new WriteQuorum(3));
-        refuses(
-                ProblemType.INVALID_WRITE_CONCERN,
-                () -> AppendRequest.parse(utf8("{\"message\":\"a\",\"w\":3}"), config, 2));
+        assertThat(json(append, config, 2).w()).isEqualTo(new WriteQuorum(2));
+        assertThat(lines(utf8("\"a\""), null, null, config, 1).w()).isEqualTo(new WriteQuorum(1));
+        assertThat(json(append, config, 5).w()).isEqualTo(new WriteQuorum(3));
+        refuses(ProblemType.INVALID_WRITE_CONCERN, () -> json(utf8("{\"message\":\"a\",\"w\":3}"), config, 2));
     }
 
     @ParameterizedTest
@@ -239,7 +234,7 @@ class AppendRequestTest {
     void shouldNameUtf16() {
         for (Charset encoding : List.of(StandardCharsets.UTF_16BE, StandardCharsets.UTF_16LE)) {
             byte[] body = "\ufeff{\"message\":\"a\"}".getBytes(encoding);
-            assertThatThrownBy(() -> AppendRequest.parse(body, CONFIG, NODES)).hasMessageContaining("UTF-16");
+            assertThatThrownBy(() -> json(body, CONFIG, NODES)).hasMessageContaining("UTF-16");
         }
     }
 
@@ -313,7 +308,7 @@ class AppendRequestTest {
     void shouldRefuseInvalidUtf8AndTooManyLines() {
         byte[] wrong = utf8("\"a\"\n\"..\"\n");
         wrong[5] = (byte) 0xff;
-        refuses(ProblemType.BAD_REQUEST, () -> AppendRequest.parseLines(wrong, null, null, CONFIG, NODES));
+        refuses(ProblemType.BAD_REQUEST, () -> lines(wrong, null, null, CONFIG, NODES));
         refuses(ProblemType.INVALID_MESSAGE, () -> lines("\n \n", null, null));
         int most = CONFIG.bounds().maxBatchEntries();
         assertThat(texts(lines("\"\"\n".repeat(most), null, null))).hasSize(most);
@@ -333,6 +328,63 @@ class AppendRequestTest {
         refuses(ProblemType.INVALID_TIMEOUT, () -> lines("\"a\"", null, timeoutMs));
     }
 
+    @Test
+    void shouldAcceptTheExamplesOfTheDescription() {
+        assertThat(examples("application~1json"))
+                .isNotEmpty()
+                .allSatisfy(
+                        body -> assertThat(parse(body.toString()).messages()).isNotEmpty());
+        assertThat(examples("application~1x-ndjson"))
+                .isNotEmpty()
+                .allSatisfy(body -> assertThat(texts(lines(((JsonString) body).getString(), null, null)))
+                        .hasSize(2));
+    }
+
+    @Test
+    void shouldNameTheStreamOfEachMessage() {
+        assertThat(parse(
+                                "{\"entries\":[{\"message\":\"1\"},{\"messages\":[\"2\",\"3\"],\"stream\":\"a\"},{\"message\":\"4\"}]}")
+                        .streams()
+                        .names())
+                .containsExactly("", "a", "a", "");
+        assertThat(parse("{\"messages\":[\"1\",\"2\"],\"stream\":\"a\"}")
+                        .streams()
+                        .names())
+                .containsExactly("a", "a");
+        assertThat(lines("\"1\"\n{\"stream\":\"a\",\"message\":\"2\"}\n\"3\"", null, null)
+                        .streams()
+                        .names())
+                .containsExactly("", "a", "");
+        assertThat(parse("{\"message\":\"1\"}").streams().names()).isEmpty();
+    }
+
+    @Test
+    void shouldRefuseASecondFormAsSuchBehindAFullList() {
+        String full = "\"\",".repeat(CONFIG.bounds().maxBatchEntries() - 1) + "\"\"";
+
+        refuses(
+                ProblemType.INVALID_MESSAGE,
+                () -> parse("{\"messages\":[" + full + "],\"entries\":[{\"message\":\"a\"}]}"));
+    }
+
+    private static List<JsonValue> examples(String type) {
+        return ApiDescription.DOCUMENT
+                .getValue("/paths/~1api~1v1~1append/post/requestBody/content/" + type + "/examples")
+                .asJsonObject()
+                .values()
+                .stream()
+                .map(example -> example.asJsonObject().get("value"))
+                .toList();
+    }
+
+    private static AppendRequest json(byte[] body, NodeConfig config, int nodes) {
+        return new JsonFormat().decode(body, name -> null, config, nodes);
+    }
+
+    private static AppendRequest lines(byte[] body, String w, String timeoutMs, NodeConfig config, int nodes) {
+        return new LinesFormat().decode(body, name -> name.equals("w") ? w : timeoutMs, config, nodes);
+    }
+
     private static NodeConfig config(String defaultWriteConcern) {
         Map<String, String> values = Map.of(
                 "SECONDARY_URLS", "http://a:1,http://b:1", "replicatedlog.default-write-concern", defaultWriteConcern);
@@ -340,7 +392,7 @@ class AppendRequestTest {
     }
 
     private static AppendRequest lines(String body, String w, String timeoutMs) {
-        return AppendRequest.parseLines(utf8(body), w, timeoutMs, CONFIG, NODES);
+        return lines(utf8(body), w, timeoutMs, CONFIG, NODES);
     }
 
     private static List<String> texts(AppendRequest request) {
@@ -354,6 +406,6 @@ class AppendRequestTest {
     }
 
     private static AppendRequest parse(String body) {
-        return AppendRequest.parse(utf8(body), CONFIG, NODES);
+        return json(utf8(body), CONFIG, NODES);
     }
 }

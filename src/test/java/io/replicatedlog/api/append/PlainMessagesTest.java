@@ -64,7 +64,10 @@ class PlainMessagesTest {
         int plain = 0;
         for (int round = 0; round < 20_000; round++) {
             byte[] body = body(random);
-            plain += PlainMessages.read(body, new AppendMessages(CONFIG)).isPresent() ? 1 : 0;
+            plain += PlainMessages.read(body, new AppendRequest.Builder(CONFIG, 3))
+                            .isPresent()
+                    ? 1
+                    : 0;
 
             assertThat(read(body)).as(new String(body, UTF_8)).isEqualTo(read(behindASpace(body)));
         }
@@ -99,7 +102,7 @@ class PlainMessagesTest {
     /** The request, or the reason for its refusal, without the column. */
     private static List<Object> read(byte[] body) {
         try {
-            AppendRequest request = AppendRequest.parse(body, CONFIG, 3);
+            AppendRequest request = new JsonFormat().decode(body, name -> null, CONFIG, 3);
             List<Object> read = new ArrayList<>(List.of(request.isBulk(), request.w(), request.timeoutMs()));
             request.messages().forEach(message -> read.add(new String(message, UTF_8)));
             return read;
@@ -111,10 +114,11 @@ class PlainMessagesTest {
     @Test
     void shouldLeaveTooLargeMessagesToTheParser() {
         int max = CONFIG.bounds().maxMessageBytes();
-        assertThat(PlainMessages.read(utf8("{\"messages\":[\"" + "x".repeat(max) + "\"]}"), new AppendMessages(CONFIG)))
+        assertThat(PlainMessages.read(
+                        utf8("{\"messages\":[\"" + "x".repeat(max) + "\"]}"), new AppendRequest.Builder(CONFIG, 3)))
                 .isPresent();
         assertThat(PlainMessages.read(
-                        utf8("{\"messages\":[\"" + "x".repeat(max + 1) + "\"]}"), new AppendMessages(CONFIG)))
+                        utf8("{\"messages\":[\"" + "x".repeat(max + 1) + "\"]}"), new AppendRequest.Builder(CONFIG, 3)))
                 .isEmpty();
     }
 }

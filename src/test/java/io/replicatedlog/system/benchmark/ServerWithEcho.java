@@ -1,6 +1,6 @@
 package io.replicatedlog.system.benchmark;
 
-import io.replicatedlog.api.EchoResource;
+import io.replicatedlog.api.append.EchoResource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

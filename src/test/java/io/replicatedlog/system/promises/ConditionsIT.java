@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every condition and key against every route that appends, at the primary and at a secondary: it is checked, or refused. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -131,6 +133,26 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
         softly.assertAll();
     }
 
+    /** Only lines accept "w" in the query. An empty type makes curl send none. */
+    @ParameterizedTest
+    @CsvSource({
+        "'', '', 415",
+        "text/plain, ?unknown=1, 415",
+        "Application/JSON; charset=utf-8, '', 200",
+        "application/json, ?w=2, 400",
+        "application/x-ndjson; charset=utf-8, ?w=2, 200",
+        "*/*, ?w=2, 200"
+    })
+    void shouldChooseTheFormatAndItsParametersByTheMediaType(String type, String query, int status) {
+        for (LibertyNode node : List.of(cluster.primary(), cluster.secondary(1))) {
+            for (String path : List.of("/api/v1/append", "/api/v1/streams/{name}")) {
+                assertThat(append(node, new Route(path + query, type), new Row(List.of(), List.of()), "formats", 0))
+                        .as("%s at %s", path, node.name())
+                        .isEqualTo(status);
+            }
+        }
+    }
+
     @Test
     void shouldRefuseConditionsOfOtherChanges() {
         ApiDescription.operations()
@@ -175,7 +197,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
 
     private static int append(LibertyNode node, Route route, Row row, String stream, long end) {
         List<String> arguments =
-                new ArrayList<>(List.of("-o", "/dev/null", "-w", "%{http_code}", "-HContent-Type: " + route.type()));
+                new ArrayList<>(List.of("-o", "/dev/null", "-w", "%{http_code}", "-HContent-Type:" + route.type()));
         StringBuilder body = new StringBuilder("{\"message\":\"second\",\"stream\":\"" + stream + "\"");
         for (String part : row.parts()) {
             String filled = part.replace("END", Long.toString(end)).replaceAll("\\b[SK]\\b", stream);

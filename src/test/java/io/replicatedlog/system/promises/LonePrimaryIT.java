@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -429,31 +430,34 @@ class LonePrimaryIT {
 
     @Test
     void shouldDescribeRetriesAndReadsInTheOpenApiDescription() {
-        JsonObject paths = primary.get("/openapi?format=JSON").json().getJsonObject("paths");
+        JsonObject served = primary.get("/openapi?format=JSON").json();
+        JsonObject paths = served.getJsonObject("paths");
         JsonObject append = paths.getJsonObject("/api/v1/append").getJsonObject("post");
         JsonObject entries = paths.getJsonObject("/api/v1/entries").getJsonObject("get");
         JsonObject answer = entries.getJsonObject("responses").getJsonObject("200");
 
-        assertThat(parameters(append))
+        assertThat(parameters(served, append))
                 .containsExactlyInAnyOrder(
                         "Idempotency-Key", "Idempotency-Since", "If-Match", "w", "timeoutMs", "redirect");
         assertThat(append.getJsonObject("responses"))
                 .containsKeys(
                         "200", "202", "307", "400", "408", "409", "412", "413", "415", "422", "429", "500", "503",
                         "507");
-        assertThat(append.getJsonObject("responses").getJsonObject("307").getJsonObject("headers"))
+        assertThat(ApiDescription.resolved(served, append.getValue("/responses/307"))
+                        .getJsonObject("headers"))
                 .containsKey("Location");
-        assertThat(parameters(entries))
+        assertThat(parameters(served, entries))
                 .containsExactlyInAnyOrder("from", "limit", "level", "waitMs", "Last-Event-ID", "lastEventId");
         assertThat(answer.getJsonObject("content"))
                 .containsOnlyKeys("application/json", "application/x-ndjson", "text/event-stream");
         assertThat(answer.getJsonObject("headers")).containsKey("ETag");
-        assertThat(paths.toString()).as("the levels").contains("#/components/schemas/level");
+        assertThat(served.toString()).as("the levels").contains("#/components/schemas/level");
     }
 
     /** The names of the parameters that have a description. */
-    private static List<String> parameters(JsonObject operation) {
-        return operation.getJsonArray("parameters").getValuesAs(JsonObject.class).stream()
+    private static List<String> parameters(JsonObject served, JsonObject operation) {
+        return operation.getJsonArray("parameters").stream()
+                .map(parameter -> ApiDescription.resolved(served, parameter))
                 .filter(parameter -> parameter.containsKey("description"))
                 .map(parameter -> parameter.getString("name"))
                 .toList();

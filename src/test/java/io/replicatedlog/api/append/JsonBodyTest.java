@@ -1,7 +1,5 @@
-package io.replicatedlog.api;
+package io.replicatedlog.api.append;
 
-import io.replicatedlog.api.append.AppendRequest;
-import io.replicatedlog.api.peer.ReplicateRequest;
 import static io.replicatedlog.http.Requests.refuses;
 import static io.replicatedlog.http.Requests.utf8;
 import static java.util.stream.Collectors.joining;
@@ -10,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.api.peer.ReplicateRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -82,7 +81,7 @@ class JsonBodyTest {
     }
 
     private static void refusesInEachRequest(ProblemType type, byte[] body) {
-        refuses(type, () -> AppendRequest.parse(body, CONFIG, 3));
+        refuses(type, () -> new JsonFormat().decode(body, name -> null, CONFIG, 3));
         refuses(type, () -> ReplicateRequest.parse(body, Requests.MAX_MESSAGE_BYTES));
     }
 
@@ -108,7 +107,7 @@ class JsonBodyTest {
 
     private static void parseOrRefuse(byte[] body) {
         try {
-            AppendRequest.parse(body, CONFIG, 3);
+            new JsonFormat().decode(body, name -> null, CONFIG, 3);
         } catch (BadRequestProblem refused) {
             assertThat(refused.type().status()).isBetween(400, 499);
         }

@@ -1,7 +1,7 @@
-package io.replicatedlog.api;
+package io.replicatedlog.api.append;
 
-import io.replicatedlog.api.append.AppendRequest;
-import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.BodyReader;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.primary.PendingAppends.Outcome;
@@ -70,7 +70,8 @@ public class EchoResource {
     }
 
     private AppendRequest request(byte[] body) {
-        return AppendRequest.parse(body, config, config.members().size());
+        return new JsonFormat()
+                .decode(body, name -> null, config, config.members().size());
     }
 
     private static Response answer(AppendRequest request) {

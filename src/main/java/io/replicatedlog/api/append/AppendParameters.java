@@ -1,0 +1,53 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.api.StreamNames;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+
+/**
+ * All of an append's HTTP request except its body. The platform's objects are valid only on the request's thread. A
+ * {@code @BeanParam} would be filled by reflection for each request, and name the same parameters for every format.
+ *
+ * @param stream the name in the URL; empty if there is none
+ * @param expected of that stream, as in {@link AppendCondition#ofStream}
+ */
+record AppendParameters(
+        UriInfo uri, HttpHeaders headers, HttpServletRequest http, String stream, OptionalLong expected) {
+
+    static final String REDIRECT = "redirect";
+    static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+    static final String IDEMPOTENCY_SINCE = "Idempotency-Since";
+
+    /** Returns whether a node that is not the primary answers with a redirect. */
+    boolean redirects() {
+        return "true".equals(uri.getQueryParameters().getFirst(REDIRECT));
+    }
+
+    /** Parses the conditions. With a stream in the URL, {@code If-Match} is about the stream, not about the log. */
+    AppendCondition condition() {
+        return AppendCondition.parse(
+                header(headers, IDEMPOTENCY_KEY),
+                header(headers, IDEMPOTENCY_SINCE),
+                stream.isEmpty() ? header(headers, HttpHeaders.IF_MATCH) : List.of());
+    }
+
+    /** The parameters of an append to the log. */
+    static AppendParameters of(UriInfo uri, HttpHeaders headers, HttpServletRequest http) {
+        return new AppendParameters(uri, headers, http, "", OptionalLong.empty());
+    }
+
+    /** The parameters of an append to a stream. Every node refuses an invalid condition or name at once. */
+    static AppendParameters of(UriInfo uri, HttpHeaders headers, HttpServletRequest http, String stream) {
+        OptionalLong expected = AppendCondition.ofStream(
+                header(headers, HttpHeaders.IF_MATCH), header(headers, HttpHeaders.IF_NONE_MATCH));
+        return new AppendParameters(uri, headers, http, StreamNames.require(stream), expected);
+    }
+
+    private static List<String> header(HttpHeaders headers, String name) {
+        return Objects.requireNonNullElse(headers.getRequestHeader(name), List.of());
+    }
+}

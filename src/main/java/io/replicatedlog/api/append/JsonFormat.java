@@ -1,0 +1,150 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.api.StreamNames;
+import io.replicatedlog.api.append.AppendRequest.Builder;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.primary.AppendStreams;
+import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.runtime.NodeConfig;
+import jakarta.enterprise.context.Dependent;
+import jakarta.json.stream.JsonParser;
+import jakarta.json.stream.JsonParser.Event;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/** One JSON object with the messages and the options of an append. */
+@Dependent
+@Consumes(MediaType.APPLICATION_JSON)
+final class JsonFormat implements BodyFormat {
+
+    /** The members with messages, of which an object has one. */
+    private static final Set<String> FORMS = Set.of("message", "messages", "entries");
+
+    private static final String MEMBERS =
+            "the body has \"message\", \"messages\" or \"entries\", and optionally \"stream\", \"expect\", \"w\" and \"timeoutMs\"";
+    private static final String NOT_ENTRIES =
+            "\"entries\" must be an array of objects such as {\"stream\":\"order-17\",\"message\":\"paid\"}";
+    private static final String NOT_EXPECTED =
+            "\"expect\" must be an object with the expected offset of each stream, such as {\"order-17\":5130}, or null for an empty one";
+
+    @Override
+    public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config, int nodes) {
+        Builder plain = new Builder(config, nodes);
+        Optional<byte[]> options = PlainMessages.read(body, plain);
+        if (options.isPresent()) {
+            try {
+                return read(options.get(), plain, nodes);
+            } catch (BadRequestProblem e) {
+                // The whole body is parsed, because the message names a place in it.
+            }
+        }
+        return read(body, new Builder(config, nodes), nodes);
+    }
+
+    /** @param request has the list of {@link PlainMessages}, or is empty */
+    private static AppendRequest read(byte[] body, Builder request, int nodes) {
+        List<String> forms = new ArrayList<>(request.size() == 0 ? List.of() : List.of("messages"));
+        MessageFields fields = new MessageFields(request.maxMessageBytes(), MEMBERS);
+        JsonBody.parse(body, (name, value, parser) -> {
+            if (FORMS.contains(name)) {
+                forms.add(name);
+                request.clearMessages(); // a second form is refused as such, not as too many messages
+            }
+            switch (name) {
+                case "messages" -> readMessages(value, parser, request);
+                case "entries" -> readEntries(value, parser, request);
+                case "expect" -> readExpected(value, parser, request);
+                case "timeoutMs" -> request.timeoutMs(JsonBody.number(value, parser, Integer.MAX_VALUE));
+                case "w" ->
+                    request.w(
+                            value == Event.VALUE_STRING
+                                    ? WriteQuorum.named(parser.getString(), nodes)
+                                    : WriteQuorum.of(JsonBody.number(value, parser, nodes), nodes));
+                default -> fields.read(name, value, parser);
+            }
+        });
+        if (forms.size() != 1) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_MESSAGE,
+                    forms.isEmpty()
+                            ? "The body has no \"message\"; send {\"message\":\"hello\"}"
+                            : "The body has more than one of \"message\", \"messages\" and \"entries\"; send one of them");
+        }
+        if (forms.contains("entries") && !fields.stream().isEmpty()) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_STREAM,
+                    "Each of the \"entries\" names its own \"stream\"; remove the one beside them");
+        }
+        if (fields.message() != null) {
+            request.add(JsonBody.utf8(fields.message()));
+        }
+        request.nameFrom(0, fields.stream());
+        return request.build(fields.message() == null);
+    }
+
+    private static void readMessages(Event value, JsonParser parser, Builder request) {
+        if (value != Event.START_ARRAY) {
+            throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, "\"messages\" must be an array of JSON strings");
+        }
+        for (Event next = parser.next(); next != Event.END_ARRAY; next = parser.next()) {
+            request.add(JsonBody.utf8(JsonBody.message(next, parser, request.maxMessageBytes())));
+        }
+    }
+
+    /** Reads an array of objects, each with the {@code message} or the {@code messages} of one stream. */
+    private static void readEntries(Event value, JsonParser parser, Builder request) {
+        if (value != Event.START_ARRAY) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, NOT_ENTRIES);
+        }
+        Set<String> streams = new HashSet<>();
+        for (Event next = parser.next(); next != Event.END_ARRAY; next = parser.next()) {
+            if (next != Event.START_OBJECT) {
+                throw new BadRequestProblem(ProblemType.BAD_REQUEST, NOT_ENTRIES);
+            }
+            int first = request.size();
+            MessageFields entry = new MessageFields(request.maxMessageBytes(), NOT_ENTRIES);
+            Set<String> names = JsonBody.readObject(parser, (name, member, rest) -> {
+                switch (name) {
+                    case "messages" -> readMessages(member, rest, request);
+                    case "message" -> {
+                        entry.read(name, member, rest);
+                        request.add(JsonBody.utf8(entry.message()));
+                    }
+                    default -> entry.read(name, member, rest);
+                }
+            });
+            if (request.size() == first || names.contains("message") && names.contains("messages")) {
+                throw new BadRequestProblem(
+                        ProblemType.INVALID_MESSAGE, "Each entry must have either \"message\" or \"messages\"");
+            }
+            if (!entry.stream().isEmpty() && !streams.add(entry.stream())) {
+                throw new BadRequestProblem(
+                        ProblemType.INVALID_STREAM,
+                        "Stream " + entry.stream() + " is there twice; send all of its \"messages\" in one entry");
+            }
+            request.nameFrom(first, entry.stream());
+        }
+    }
+
+    /** Reads for each stream the offset from which it must have no entry, or {@code null} if it must be empty. */
+    private static void readExpected(Event value, JsonParser parser, Builder request) {
+        if (value != Event.START_OBJECT) {
+            throw new BadRequestProblem(ProblemType.INVALID_CONDITION, NOT_EXPECTED);
+        }
+        JsonBody.readObject(parser, (name, next, rest) -> {
+            long offset = JsonBody.number(next, rest, Long.MAX_VALUE);
+            if (offset < 0 && next != Event.VALUE_NULL) {
+                throw new BadRequestProblem(ProblemType.INVALID_CONDITION, NOT_EXPECTED);
+            }
+            request.expect(StreamNames.require(name), offset < 0 ? AppendStreams.EMPTY : offset);
+        });
+    }
+}
