@@ -28,9 +28,16 @@ import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Peer;
+import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.Excerpt;
+import io.replicatedlog.reading.LogReads;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.ReadableEnd;
+import io.replicatedlog.reading.ReplacedLogDetector;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.reading.WholeLog;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;
@@ -48,7 +55,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -61,7 +71,7 @@ import java.util.stream.Stream;
  *                                    └───────► replication ─► the other nodes
  * as a secondary:    batches ─► receiver ─► replica ─► storage
  * elections:         vote requests ─► replica, leadership ─► the other nodes
- * clients that read: readers, reads ─► storage
+ * clients that read: read(), follow() ─► the whole log, or a stream ─► storage
  * </pre>
  *
  * <p>Each part is thread-safe by itself. Time, threads, randomness, the disk and the other nodes are given to the constructor: the
@@ -87,6 +97,7 @@ public final class ReplicatedLogNode {
     private final Leadership leadership;
     private final MemberReadiness readiness;
     private final LinearizableReads reads;
+    private final LogReads logReads;
     private final Optional<Retention> retention;
     private final Runtime runtime;
     private final ReadOnlyMode readOnlyMode;
@@ -207,10 +218,10 @@ public final class ReplicatedLogNode {
         readers = new WaitingReaders(bounds.maxReaders(), readable::end, runtime.threads().calls());
         streams = new NamedStreams(
                 log,
-                () -> readable.end(ReadLevel.COMMITTED),
+                readers,
                 () -> storage.identity().load().currentEpoch().map(Epoch::logId),
                 storage.disk(),
-                new NamedStreams.Limits(bounds.maxStreams(), bounds.maxReaders()),
+                bounds.maxStreams(),
                 runtime.threads().disk());
 
         replica = new Replica(
@@ -338,11 +349,14 @@ public final class ReplicatedLogNode {
                         runtime.threads().calls(), runtime.scheduler(), runtime.clock(), runtime.random(), runtime.logIds()));
         readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
         reads = new LinearizableReads(
-                new LinearizableReads.Settings(self, bounds.maxReaders(), config.requestTimeoutMs()),
+                new LinearizableReads.Settings(self, config.requestTimeoutMs()),
                 new LinearizableReads.Parts(
                         leadership::primary, primaryLog, replication, connections::peer, readers, storage.identity()),
                 runtime.threads().calls(),
                 runtime.scheduler());
+        ReplacedLogDetector replaced = new ReplacedLogDetector(
+                log, readOnlyMode, primaryLog::isEstablished, () -> replica.status().primaryEnd(), receiver::calls);
+        logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
         Retention.Limits kept = new Retention.Limits(
                 config.storage().retentionBytes(), config.storage().retentionMs());
@@ -417,6 +431,25 @@ public final class ReplicatedLogNode {
         return accepted;
     }
 
+    /**
+     * Reads {@link #wholeLog} or one of the {@link #streams}, as {@link LogReads#read}. A linearizable read first waits
+     * for {@link #reads}.
+     */
+    public CompletionStage<Excerpt> read(
+            EntrySource source, ReadRequest request, Executor executor, Consumer<CompletableFuture<Void>> whenWaiting) {
+        return logReads.read(source, request, executor, whenWaiting);
+    }
+
+    /** Follows {@link #wholeLog} or one of the {@link #streams}; {@code from} is as in {@link ReadRequest}. */
+    public Cursor follow(EntrySource source, long from) {
+        return logReads.follow(source, from);
+    }
+
+    /** All entries that a level shows. */
+    public EntrySource wholeLog(ReadLevel level) {
+        return new WholeLog(storage.log(), readers, level);
+    }
+
     /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed. */
     private void followCommitted() {
         primaryLog.followKeys();
@@ -431,13 +464,11 @@ public final class ReplicatedLogNode {
     /** Wakes readers if there may be more to read. */
     private void moved() {
         readers.moved();
-        streams.moved();
     }
 
     /** Ends the waits of all readers, now and from now on. */
     public void releaseReaders() {
         readers.close();
-        streams.endWaits();
     }
 
     /**

@@ -39,17 +39,13 @@ public final class LinearizableReads {
     /** Set while a request is under way. Guarded by the monitor. */
     private boolean isAsking;
 
-    /** The number of waiting reads. Guarded by the monitor. */
-    private int waiting;
-
     /**
      * Immutable settings.
      *
      * @param self the URL of this node
-     * @param most the number of reads that may wait at the same time
      * @param timeoutMs the time-out of one request, in milliseconds; a read waits at most twice as long
      */
-    public record Settings(Member self, int most, long timeoutMs) {}
+    public record Settings(Member self, long timeoutMs) {}
 
     /**
      * The parts of this node that these reads use.
@@ -76,19 +72,21 @@ public final class LinearizableReads {
      * call.
      *
      * @return fails with a {@link NotConfirmedException} if that is not confirmed in time
-     * @throws TooManyReadersException if the limit of waiting reads is reached
+     * @throws TooManyReadersException if the limit of waiting readers is reached
      */
     public CompletionStage<Void> await() {
-        take();
+        CompletableFuture<Void> place = parts.readers().reserve();
         CompletableFuture<Void> shown = new CompletableFuture<>();
         Runnable deadline = scheduler.after(
                 2 * settings.timeoutMs(),
                 () -> fail(shown, "This node has not reached the committed offset of the primary in time"));
         shown.whenComplete((nothing, failure) -> {
             deadline.run();
-            giveBack();
+            place.cancel(false);
         });
+        place.thenRun(() -> fail(shown, "This node is stopping"));
         nextIndex().whenComplete((index, failure) -> {
+            place.cancel(false);
             if (failure == null) {
                 awaitShown(index, shown);
             } else {
@@ -96,18 +94,6 @@ public final class LinearizableReads {
             }
         });
         return shown;
-    }
-
-    private synchronized void take() {
-        if (waiting >= settings.most()) {
-            throw new TooManyReadersException(
-                    settings.most(), "wait for the committed offset", "replicatedlog.max-readers");
-        }
-        waiting++;
-    }
-
-    private synchronized void giveBack() {
-        waiting--;
     }
 
     private static void fail(CompletableFuture<Void> read, String why) {

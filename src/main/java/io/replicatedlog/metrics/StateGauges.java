@@ -99,7 +99,7 @@ public class StateGauges {
     @Inject
     private Leadership leadership;
 
-    /** Runs after {@link io.replicatedlog.NodeStartup}, which stops a node with an invalid configuration. */
+    /** Runs after {@link io.replicatedlog.lifecycle.NodeStartup}, which stops a node with an invalid configuration. */
     void register(@Observes @Priority(APPLICATION) Startup startup) {
         gauge("replicatedlog.start", "The start offset of this node's log", log::start);
         gauge("replicatedlog.end", "The end offset of this node's log", log::end);

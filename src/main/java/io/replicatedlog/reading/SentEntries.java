@@ -14,8 +14,11 @@ public final class SentEntries {
     /** The epochs by the offset of their first entry. */
     private final TreeMap<Long, Long> epochs = new TreeMap<>();
 
-    /** Records the next entry that was sent. */
+    private long last;
+
+    /** Records the next entry that was sent, or that a source with gaps has skipped. */
     public void add(long offset, long epoch) {
+        last = offset;
         if (epochs.isEmpty() || epochs.lastEntry().getValue() != epoch) {
             epochs.put(offset, epoch);
         }
@@ -24,6 +27,15 @@ public final class SentEntries {
     /** Forgets the entries from {@code end} on, after the reader was told that they are gone. */
     public void cut(long end) {
         epochs.tailMap(end).clear();
+    }
+
+    /** For committed entries, which never change: another epoch at the offset of the last one shows another log. */
+    boolean areOfAnotherLog(Log log) {
+        if (epochs.isEmpty()) {
+            return false;
+        }
+        long epoch = epochs.lastEntry().getValue();
+        return log.epochAt(last).orElse(epoch) != epoch;
     }
 
     /**

@@ -1,6 +1,6 @@
 /**
- * Access for readers: pages of the log, and {@link io.replicatedlog.reading.WaitingReaders} for readers that have
- * reached the end.
+ * What readers get, whatever their protocol. {@link io.replicatedlog.reading.LogReads} answers reads of an
+ * {@link io.replicatedlog.reading.EntrySource}: the whole log, or a stream. A new kind of read is a new source.
  *
  * <p>Page: {@code docs/guarantees.md}.
  */

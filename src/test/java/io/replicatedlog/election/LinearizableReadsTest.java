@@ -135,6 +135,17 @@ class LinearizableReadsTest {
     }
 
     @Test
+    void shouldCountAndReleaseAReadThatWaitsForThePrimary() {
+        node.receivesHeartbeat(2, LAST_EPOCH);
+        CompletableFuture<Void> read = read();
+        assertThat(node.readers.size()).isEqualTo(1);
+
+        node.readers.close();
+
+        assertFailed(read, "is stopping");
+    }
+
+    @Test
     void shouldLimitTheNumberOfWaitingReads() {
         node.receivesHeartbeat(2, LAST_EPOCH);
         for (int i = 0; i < MAX_READS; i++) {

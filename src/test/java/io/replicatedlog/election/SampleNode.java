@@ -78,7 +78,7 @@ final class SampleNode {
     final Replica replica;
     final Leadership leadership;
     final WaitingReaders readers = new WaitingReaders(
-            100,
+            MAX_READS,
             level -> level == ReadLevel.LOCAL ? log.durable() : Math.min(log.durable(), committed.get()),
             this::execute);
     final LinearizableReads reads;
@@ -179,7 +179,7 @@ final class SampleNode {
                         listenerOfLeadership()),
                 new Leadership.Environment(this::execute, time, time, new Random(1), () -> NEW_LOG));
         reads = new LinearizableReads(
-                new LinearizableReads.Settings(self, MAX_READS, READ_TIMEOUT_MS),
+                new LinearizableReads.Settings(self, READ_TIMEOUT_MS),
                 new LinearizableReads.Parts(
                         leadership::primary, primaryLog, replication, others::get, readers, identity),
                 this::execute,

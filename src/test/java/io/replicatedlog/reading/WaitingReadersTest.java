@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class WaitingReadersTest {
@@ -53,6 +54,22 @@ class WaitingReadersTest {
         checks.remove().run();
         readers.moved();
         assertThat(checks).hasSize(1);
+    }
+
+    @Test
+    void shouldRunOnlyTheChecksOfReadersThatWait() {
+        AtomicInteger runs = new AtomicInteger();
+        Runnable check = runs::incrementAndGet;
+        readers.await("a", 0, check);
+        readers.await("b", 0, check);
+        readers.moved();
+        readers.reached("a", 1);
+        readers.moved();
+        readers.reached("b", 1);
+        readers.moved();
+
+        assertThat(runs).hasValue(2);
+        assertThat(checks).as("checks of the levels").isEmpty();
     }
 
     @Test

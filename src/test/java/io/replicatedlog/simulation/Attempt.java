@@ -61,8 +61,8 @@ final class Attempt {
         run.history().together(messages);
         // A client does not know when a new log replaces the old one, and must not repeat an append there.
         isRetried = run.kind != Kind.RESETS && random.nextInt(4) == 0;
-        hasStreams = run.kind == Kind.STREAMS;
-        mayExpect = hasStreams && !run.isHealed();
+        hasStreams = run.kind.hasStreams();
+        mayExpect = run.kind == Kind.STREAMS && !run.isHealed();
         boolean isConditional = !run.isHealed() && random.nextInt(6) == 0;
         expectedEnd = isConditional ? OptionalInt.of(random.nextInt(4) > 0 ? 0 : 1) : OptionalInt.empty();
     }

@@ -41,6 +41,10 @@ enum Kind {
         return this != NETWORK && this != RESETS;
     }
 
+    boolean hasStreams() {
+        return this == STREAMS || this == RESETS;
+    }
+
     boolean losesStorage() {
         return this == MEMORY || this == LOST_DISKS || changesPrimary();
     }

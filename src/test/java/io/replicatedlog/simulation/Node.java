@@ -116,7 +116,8 @@ final class Node {
         }
         expected.remove("");
         expected.forEach((name, messages) -> assertThat(process.streams()
-                        .read(name, start, Integer.MAX_VALUE, Long.MAX_VALUE)
+                        .named(name)
+                        .page(start, Integer.MAX_VALUE, Long.MAX_VALUE)
                         .entries())
                 .as("stream %s of %s", name, this)
                 .extracting(Entry::message)

@@ -1,6 +1,7 @@
 package io.replicatedlog.simulation;
 
 import io.replicatedlog.checker.History;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
@@ -11,7 +12,7 @@ import java.util.Random;
 final class Simulation {
 
     /** The result of a run, without violations. */
-    record Report(long steps, long acknowledged, long reads, Map<Fault, Long> faults) {}
+    record Report(long steps, long acknowledged, long reads, long entriesRead, Map<Fault, Long> faults) {}
 
     private Simulation() {}
 
@@ -34,12 +35,22 @@ final class Simulation {
         for (int reads = run.random.nextInt(3); reads > 0; reads--) {
             run.time.after(run.random.nextInt(100), reader::readUntilHealed);
         }
+        List<SourceClient> clients =
+                List.of(new SourceClient(true, cluster, run), new SourceClient(false, cluster, run));
+        clients.forEach(SourceClient::stayConnected);
         FaultSchedule faults = new FaultSchedule(cluster, run);
         faults.start();
         run.repeat(() -> cluster.randomNode().observe());
         run.time.runFor(run.kind.faultsMs());
         new Recovery(cluster, run).check(faults.heal());
+        List<Node> members = cluster.primary().orElseThrow().members();
+        clients.forEach(client -> client.checkHasEverything(members));
+        run.time.runFor(0); // reports what these checks found
         return new Report(
-                run.time.steps(), run.history().count(History.Outcome.ACKNOWLEDGED), reader.answers(), run.faults);
+                run.time.steps(),
+                run.history().count(History.Outcome.ACKNOWLEDGED),
+                reader.answers(),
+                clients.stream().mapToLong(SourceClient::received).sum(),
+                run.faults);
     }
 }

@@ -37,6 +37,7 @@ class SimulationTest {
                 faults);
         assertThat(acknowledged).isPositive();
         assertThat(reads).isPositive();
+        assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
     }
 
     private static long sum(List<Simulation.Report> reports, ToLongFunction<Simulation.Report> count) {

@@ -2,8 +2,8 @@ package io.replicatedlog.streams;
 
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.CommittedOffset;
-import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadableEnd;
+import io.replicatedlog.reading.WaitingReaders;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -15,12 +15,10 @@ public final class SampleStreams {
     private SampleStreams() {}
 
     public static NamedStreams of(Log log, CommittedOffset committed) {
-        return new NamedStreams(
-                log,
-                () -> new ReadableEnd(log, committed).end(ReadLevel.COMMITTED),
-                () -> Optional.of(new UUID(1, 1)),
-                Optional.empty(),
-                new NamedStreams.Limits(MOST, MOST),
-                Runnable::run);
+        return of(log, new WaitingReaders(MOST, new ReadableEnd(log, committed)::end, Runnable::run));
+    }
+
+    public static NamedStreams of(Log log, WaitingReaders readers) {
+        return new NamedStreams(log, readers, () -> Optional.of(new UUID(1, 1)), Optional.empty(), MOST, Runnable::run);
     }
 }

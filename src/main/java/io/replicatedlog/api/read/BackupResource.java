@@ -61,10 +61,7 @@ public class BackupResource {
     private WaitingReaders readers;
 
     @Inject
-    private ReaderThreads threads;
-
-    @Inject
-    private ReadParameters parameters;
+    private ReadAnswers answers;
 
     @Context
     private HttpServletRequest request;
@@ -76,12 +73,11 @@ public class BackupResource {
         Query.number("from", from, 0, 0, Query.MAX_OFFSET);
         logId();
         LogPages.requireReadable(log);
-        CompletionStage<Void> confirmed = parameters
-                .awaitLevel(level == null ? "linearizable" : level)
+        CompletionStage<Void> confirmed = answers.awaitLevel(level == null ? "linearizable" : level)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(Failure.unwrap(failure))));
         long untilMs = Clock.SYSTEM.nowMs() + MAX_HOLD.toMillis();
         Hold hold = log.holds().take(() -> Clock.SYSTEM.nowMs() > untilMs);
-        threads.answer(request, suspended, confirmed.thenApplyAsync(now -> backup(from, hold), threads))
+        answers.answer(request, suspended, confirmed, () -> CompletableFuture.completedFuture(backup(from, hold)))
                 .whenComplete((written, failure) -> hold.close());
     }
 
@@ -123,7 +119,7 @@ public class BackupResource {
                 throw e;
             }
         };
-        return EntriesResource.ending(
-                Response.ok(output, MediaType.APPLICATION_OCTET_STREAM_TYPE).header(EntriesResource.START, start), end);
+        return ReadFormat.ending(
+                Response.ok(output, MediaType.APPLICATION_OCTET_STREAM_TYPE).header(ReadFormat.START, start), end);
     }
 }

@@ -1,13 +1,9 @@
 package io.replicatedlog.api.read;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.reading.LogPages;
 import jakarta.json.Json;
 import jakarta.json.stream.JsonGenerator;
 import jakarta.json.stream.JsonGeneratorFactory;
-import java.io.OutputStream;
 import java.io.StringWriter;
 import java.util.Map;
 
@@ -29,11 +25,6 @@ public final class EntryJson {
             json.write("stream", entry.stream());
         }
         json.writeEnd();
-    }
-
-    /** Writes entries as NDJSON. */
-    static LogPages.Reader lines(OutputStream out) {
-        return entry -> out.write((of(entry) + '\n').getBytes(UTF_8));
     }
 
     /** An entry as one object on one line. */

@@ -1,13 +1,12 @@
 package io.replicatedlog.api.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.runtime.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -31,7 +30,7 @@ final class EventStream implements Runnable {
     /** The delay after which a client reconnects, in milliseconds. */
     private static final int RETRY_MS = 1_000;
 
-    private final EventCursor cursor;
+    private final Cursor cursor;
     private final Node node;
     private final Clock clock;
     private final long untilMs;
@@ -57,7 +56,7 @@ final class EventStream implements Runnable {
      * @param whenOver runs once, when the stream ends
      */
     EventStream(
-            EventCursor cursor,
+            Cursor cursor,
             Node node,
             Clock clock,
             long untilMs,
@@ -77,8 +76,7 @@ final class EventStream implements Runnable {
     @Override
     public void run() {
         run(() -> {
-            cursor.start();
-            send("retry: " + RETRY_MS + "\n" + cursor.idle());
+            send("retry: " + RETRY_MS + "\n" + ReadFormat.Events.idle(cursor));
             return sendAll(false);
         });
     }
@@ -92,20 +90,19 @@ final class EventStream implements Runnable {
     private boolean sendAll(boolean isSilent) throws IOException {
         boolean mustSend = isSilent;
         while (!node.isStopping().getAsBoolean() && clock.nowMs() < untilMs) {
-            Optional<String> events = cursor.next();
-            if (events.isPresent()) {
-                send(events.get());
+            StringBuilder events = new StringBuilder();
+            if (cursor.advance(new ReadFormat.Events(events))) {
+                send(events.toString());
                 mustSend = false;
                 continue;
             }
             if (mustSend) {
-                send(cursor.idle());
+                send(ReadFormat.Events.idle(cursor));
             }
             if (isCutOffForLong()) {
                 return false;
             }
-            cursor.await()
-                    .completeOnTimeout(null, Math.min(HEARTBEAT_MS, untilMs - clock.nowMs()), MILLISECONDS)
+            cursor.await(Math.max(0, Math.min(HEARTBEAT_MS, untilMs - clock.nowMs())))
                     .thenRunAsync(() -> run(() -> sendAll(true)), executor);
             return true;
         }

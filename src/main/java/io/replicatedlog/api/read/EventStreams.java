@@ -3,13 +3,14 @@ package io.replicatedlog.api.read;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Transfer;
-import io.replicatedlog.log.Log;
-import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Subscriptions;
-import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.NodeThreads;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.AsyncContext;
@@ -17,9 +18,8 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.SecurityContext;
 import java.io.IOException;
-import java.util.OptionalLong;
-import java.util.function.LongFunction;
 import java.util.logging.Logger;
 
 /**
@@ -35,45 +35,26 @@ class EventStreams {
     private ReplicatedLogNode node;
 
     @Inject
-    private Log log;
-
-    @Inject
-    private WaitingReaders readers;
-
-    @Inject
     private Subscriptions subscriptions;
 
     @Inject
-    private ReplacedLogDetector whole;
-
-    @Inject
-    private Leadership leadership;
-
-    @Inject
-    private ReaderThreads threads;
+    private NodeThreads threads;
 
     /**
-     * Sends the entries of the log from {@code first} on.
+     * Sends the entries of a source until the client's token expires.
      *
-     * @param request suspended; completed when the stream ends
-     * @param forMs how long the client may read, in milliseconds
+     * @param suspended completed when the stream ends
+     * @param from as for {@link ReplicatedLogNode#follow}
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
-    void open(HttpServletRequest request, ReadLevel level, long first, long forMs) throws IOException {
-        open(request, new LogCursor(log, readers, endBefore(), level, first), forMs);
-    }
-
-    /** Sends the entries of a named stream, like {@link #open(HttpServletRequest, ReadLevel, long, long)}. */
-    void open(HttpServletRequest request, String stream, long first, long forMs) throws IOException {
-        open(request, new StreamCursor(log, node.streams(), stream, endBefore(), first), forMs);
-    }
-
-    private LongFunction<OptionalLong> endBefore() {
-        long since = whole.calls();
-        return offset -> whole.endBefore(offset, since);
-    }
-
-    private void open(HttpServletRequest suspended, EventCursor cursor, long forMs) throws IOException {
+    void open(HttpServletRequest suspended, EntrySource source, long from, SecurityContext security)
+            throws IOException {
+        long forMs = TokenExpiry.leftMs(security);
+        if (forMs == 0) {
+            throw new BadRequestProblem(
+                    ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
+        }
+        Cursor cursor = node.follow(source, from);
         AsyncContext request = suspended.getAsyncContext();
         Transfer transfer = Transfer.of(suspended);
         ServletResponse response = request.getResponse();
@@ -84,13 +65,13 @@ class EventStreams {
         ((HttpServletResponse) response).setHeader("X-Accel-Buffering", "no"); // prevents nginx from buffering events
         transfer.begin();
         response.flushBuffer(); // sends the headers now: the platform ignores the stream's first flush
-        threads.execute(new EventStream(
+        threads.writeToReader(new EventStream(
                 cursor,
-                new EventStream.Node(readers::isClosed, leadership::hasPrimary),
+                new EventStream.Node(node.readers()::isClosed, node.leadership()::hasPrimary),
                 Clock.SYSTEM,
                 Clock.SYSTEM.nowMs() + forMs,
                 response.getOutputStream(),
-                threads,
+                threads::writeToReader,
                 () -> {
                     unsubscribe.run();
                     transfer.abort(); // events have no last one, so every end is a failure

@@ -1,22 +1,19 @@
 package io.replicatedlog.api.read;
 
-import io.replicatedlog.api.StreamNames;
-import io.replicatedlog.api.Roles;
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.Roles;
+import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Query;
-import io.replicatedlog.http.WaitingClients;
-import io.replicatedlog.http.WaitingClients.Client;
-import io.replicatedlog.log.Log;
-import io.replicatedlog.reading.CommittedOffset;
-import io.replicatedlog.reading.ReadLevel;
-import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.streams.StreamSummary;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.bind.annotation.JsonbPropertyOrder;
-import jakarta.json.stream.JsonGenerator;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HEAD;
@@ -32,48 +29,23 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.SecurityContext;
-import jakarta.ws.rs.core.StreamingOutput;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 
 /** {@code /api/v1/streams}: lists named streams, and reads and follows one. */
 @Path("/v1/streams")
 @ApplicationScoped
+@RolesAllowed({Roles.READER, Roles.ADMIN})
 public class StreamsResource {
-
-    private static final int PAGE_ENTRIES = 1_000;
-    private static final int MAX_PAGE_ENTRIES = 10_000;
-
-    /** The limit of message bytes in a page, which is in memory. */
-    private static final long PAGE_BYTES = 16 * 1024 * 1024;
-
-    private static final String LAST = "last";
 
     @Inject
     private ReplicatedLogNode node;
 
     @Inject
-    private Log log;
-
-    @Inject
-    private CommittedOffset committed;
-
-    @Inject
     private EventStreams events;
 
     @Inject
-    private ReadParameters parameters;
-
-    @Inject
-    private WaitingClients clients;
-
-    @Inject
-    private ReaderThreads threads;
+    private ReadAnswers answers;
 
     @Context
     private HttpServletRequest request;
@@ -90,18 +62,17 @@ public class StreamsResource {
     public record StreamDocument(String name, long first, long last) {}
 
     @GET
-    @RolesAllowed({Roles.READER, Roles.ADMIN})
     public void list(
             @QueryParam("prefix") String prefix,
             @QueryParam("after") String after,
             @QueryParam("limit") String limit,
             @Suspended AsyncResponse suspended) {
-        int most = (int) Query.number("limit", limit, PAGE_ENTRIES, 1, MAX_PAGE_ENTRIES);
-        threads.answer(
+        int most = (int) Query.number("limit", limit, ReadParameters.PAGE_ENTRIES, 1, ReadRequest.MAX_PAGE_ENTRIES);
+        answers.answer(
                 request,
                 suspended,
-                CompletableFuture.supplyAsync(
-                        () -> list(prefix == null ? "" : prefix, after == null ? "" : after, most), threads));
+                completedFuture(null),
+                () -> completedFuture(list(prefix == null ? "" : prefix, after == null ? "" : after, most)));
     }
 
     private Response list(String prefix, String after, int most) {
@@ -117,7 +88,6 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @RolesAllowed({Roles.READER, Roles.ADMIN})
     public void read(
             @PathParam("name") String name,
             @QueryParam("from") String from,
@@ -126,13 +96,13 @@ public class StreamsResource {
             @QueryParam("waitMs") String waitMs,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        answer(name, from, limit, level, waitMs, ReadParameters.wantsLines(headers), security, suspended);
+        ReadParameters given = new ReadParameters(from, limit, level, waitMs, security);
+        answers.read(request, suspended, stream(name, level), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #read}. */
     @HEAD
     @Path("/{name}")
-    @RolesAllowed({Roles.READER, Roles.ADMIN})
     public void end(
             @PathParam("name") String name,
             @QueryParam("from") String from,
@@ -141,84 +111,13 @@ public class StreamsResource {
             @QueryParam("waitMs") String waitMs,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        answer(name, from == null ? "end" : from, limit, level, waitMs, false, security, suspended);
-    }
-
-    private void answer(
-            String name,
-            String from,
-            String limit,
-            String level,
-            String waitMs,
-            boolean lines,
-            SecurityContext security,
-            AsyncResponse suspended) {
-        StreamNames.require(name);
-        requireCommitted(level);
-        long most = lines
-                ? Query.number("limit", limit, Long.MAX_VALUE, 1, Long.MAX_VALUE)
-                : Query.number("limit", limit, PAGE_ENTRIES, 1, MAX_PAGE_ENTRIES);
-        int inPage = (int) Math.min(most, MAX_PAGE_ENTRIES);
-        long patience = parameters.waitMs(waitMs, security);
-        boolean isLast = LAST.equals(from);
-        LongSupplier first = parameters.from(isLast ? null : from, ReadLevel.COMMITTED);
-        LongFunction<NamedStreams.Page> read =
-                offset -> isLast ? node.streams().last(name) : node.streams().read(name, offset, inPage, PAGE_BYTES);
-        Client client = Client.of(request);
-        threads.answer(
-                request,
-                suspended,
-                parameters
-                        .awaitLevel(level)
-                        .thenComposeAsync(now -> page(name, first.getAsLong(), read, patience, client), threads)
-                        .thenApplyAsync(page -> lines ? lines(name, page, isLast ? 1 : most) : json(page), threads));
-    }
-
-    /** Reads a page; if it is empty, waits for an entry and reads again. */
-    private CompletionStage<NamedStreams.Page> page(
-            String name, long first, LongFunction<NamedStreams.Page> read, long patience, Client client) {
-        NamedStreams.Page now = read.apply(first);
-        if (patience == 0 || !now.entries().isEmpty()) {
-            return CompletableFuture.completedFuture(now);
-        }
-        CompletableFuture<Void> wait = node.streams().await(name, now.next());
-        clients.watch(client, wait, () -> wait.complete(null));
-        return wait.completeOnTimeout(null, patience, TimeUnit.MILLISECONDS)
-                .thenApplyAsync(ready -> read.apply(now.next()), threads);
-    }
-
-    /** The entries of the first page and of those that follow now, up to a number of entries. */
-    private Response lines(String name, NamedStreams.Page first, long most) {
-        long end = first.entries().isEmpty()
-                ? first.next()
-                : node.streams()
-                        .endAfter(name, first.next(), most - first.entries().size());
-        return response(out -> node.streams().readOn(name, first, end, EntryJson.lines(out)), JsonBody.ND_JSON, end);
-    }
-
-    private Response json(NamedStreams.Page page) {
-        StreamingOutput output = out -> {
-            JsonGenerator json = EntryJson.GENERATORS.createGenerator(out);
-            json.writeStartObject().writeStartArray("entries");
-            page.entries().forEach(entry -> EntryJson.write(json, entry));
-            json.writeEnd()
-                    .write("next", page.next())
-                    .write("start", log.start())
-                    .write("committed", committed.get())
-                    .writeEnd()
-                    .flush();
-        };
-        return response(output, MediaType.APPLICATION_JSON, page.next());
-    }
-
-    private Response response(StreamingOutput output, String type, long end) {
-        return EntriesResource.ending(Response.ok(output, type).header(EntriesResource.START, log.start()), end);
+        ReadParameters given = new ReadParameters(from == null ? "end" : from, limit, level, waitMs, security);
+        answers.read(request, suspended, stream(name, level), ReadFormat.PAGE, given);
     }
 
     @GET
     @Path("/{name}")
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @RolesAllowed({Roles.READER, Roles.ADMIN})
     public void follow(
             @PathParam("name") String name,
             @QueryParam("from") String from,
@@ -228,20 +127,14 @@ public class StreamsResource {
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
-        StreamNames.require(name);
+        EntrySource stream = stream(name, level);
         ReadParameters.refuseLinearizable(level);
-        requireCommitted(level);
-        long first = ReadParameters.resumed(lastEventId, reconnected).orElseGet(() -> firstEvent(from));
-        events.open(request, name, first, ReadParameters.leftMs(security));
+        events.open(request, stream, ReadParameters.firstEvent(stream, from, lastEventId, reconnected), security);
     }
 
-    private long firstEvent(String from) {
-        return LAST.equals(from)
-                ? StreamCursor.NEWEST
-                : parameters.from(from, ReadLevel.COMMITTED).getAsLong();
-    }
-
-    private static void requireCommitted(String level) {
+    private EntrySource stream(String name, String level) {
+        StreamNames.require(name);
         ReadParameters.requireCommitted(level, "a stream is \"committed\", the default, or \"linearizable\"");
+        return node.streams().named(name);
     }
 }

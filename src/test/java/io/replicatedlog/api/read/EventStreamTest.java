@@ -2,20 +2,18 @@ package io.replicatedlog.api.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.SampleReads;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ManualTime;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.time.Duration;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,15 +24,13 @@ class EventStreamTest {
     private static final long HOUR_MS = 3_600_000;
 
     private final Log log = new InMemoryLog(1_000_000);
-    private final WaitingReaders readers = new WaitingReaders(10, level -> log.end(), Runnable::run);
+    private final SampleReads node = new SampleReads(log);
+    private final WaitingReaders readers = node.readers;
     private final ByteArrayOutputStream client = new ByteArrayOutputStream();
     private final AtomicInteger ends = new AtomicInteger();
 
     private final ManualTime time = new ManualTime();
     private boolean isLed = true;
-
-    /** The end of the whole log, if this node knows it. */
-    private OptionalLong whole = OptionalLong.empty();
 
     @Test
     void shouldSendTheEndOfAnEmptyLogAtOnce() {
@@ -56,7 +52,7 @@ class EventStreamTest {
     @Test
     void shouldSendACutToAReaderBehindTheEndOfTheLog() {
         append("a", "b");
-        whole = OptionalLong.of(2);
+        node.isPrimary = true;
 
         open(1_000, HOUR_MS, client);
         append("c");
@@ -79,7 +75,10 @@ class EventStreamTest {
     void shouldEndAtTheDeadlineOfTheClient() {
         open(0, 50, client);
 
-        await().atMost(Duration.ofSeconds(10)).untilAtomic(ends, org.hamcrest.Matchers.is(1));
+        node.time.advance(49);
+        assertThat(ends).hasValue(0);
+        node.time.advance(1);
+        assertThat(ends).hasValue(1);
         append("not for this client");
         assertThat(received()).doesNotContain("entry");
         assertThat(readers.size()).isZero();
@@ -137,23 +136,17 @@ class EventStreamTest {
     }
 
     private void open(long first, long forMs, OutputStream out) {
-        openUntil(first, Clock.SYSTEM, Clock.SYSTEM.nowMs() + forMs, out);
+        openUntil(first, node.time, node.time.nowMs() + forMs, out);
     }
 
     private void openUntil(long first, Clock clock, long untilMs, OutputStream out) {
-        EventCursor cursor = new LogCursor(
-                log,
-                readers,
-                offset -> whole.isPresent() && whole.getAsLong() < offset ? whole : OptionalLong.empty(),
-                ReadLevel.LOCAL,
-                first);
-        EventStream.Node node = new EventStream.Node(readers::isClosed, () -> isLed);
-        new EventStream(cursor, node, clock, untilMs, out, Runnable::run, ends::incrementAndGet).run();
+        Cursor cursor = node.reads.follow(node.wholeLog, first);
+        EventStream.Node state = new EventStream.Node(readers::isClosed, () -> isLed);
+        new EventStream(cursor, state, clock, untilMs, out, Runnable::run, ends::incrementAndGet).run();
     }
 
     private void append(String... messages) {
         log.append(SampleRecords.records(log.end(), 1, messages));
-        whole = whole.isPresent() ? OptionalLong.of(log.end()) : whole;
         readers.moved();
     }
 

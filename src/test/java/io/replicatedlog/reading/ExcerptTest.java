@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class LogPagesTest {
+class ExcerptTest {
 
     /** @param refilled the number of new entries after a truncation during the first page of 1,000 entries */
     @ParameterizedTest
@@ -37,7 +37,7 @@ class LogPagesTest {
         Log log = new InMemoryLog(10_000_000);
         append(log, 1, 3_000);
         List<Long> epochs = new ArrayList<>();
-        LogPages.read(log, 0, 3_000, entry -> {
+        excerpt(log, 3_000, Long.MAX_VALUE).read(entry -> {
             epochs.add(entry.epoch());
             if (entry.offset() == 500) {
                 log.truncate(common);
@@ -54,7 +54,8 @@ class LogPagesTest {
         append(log, 1, 3_000);
         Log trimmed = trimmedAfterReading(log, 1_000, 1_500);
 
-        assertThatThrownBy(() -> LogPages.read(trimmed, 0, 3_000, entry -> {})).isInstanceOf(TrimmedException.class);
+        assertThatThrownBy(() -> excerpt(trimmed, 3_000, Long.MAX_VALUE).read(entry -> {}))
+                .isInstanceOf(TrimmedException.class);
     }
 
     @Test
@@ -63,7 +64,7 @@ class LogPagesTest {
         append(log, 1, 3_000);
         Log trimmed = trimmedAfterReading(log, 0, 1_500);
 
-        assertThat(LogPages.read(trimmed, 0, 1_000, entry -> {})).isEqualTo(1_000);
+        assertThat(excerpt(trimmed, 1_000, Long.MAX_VALUE).read(entry -> {})).isEqualTo(1_000);
     }
 
     /** The messages have 10 bytes each in UTF-8. */
@@ -76,10 +77,28 @@ class LogPagesTest {
         }
         List<Long> offsets = new ArrayList<>();
 
-        long next = LogPages.read(log, 0, 3_000, enoughBytes, entry -> offsets.add(entry.offset()));
+        long next = excerpt(log, 3_000, enoughBytes).read(entry -> offsets.add(entry.offset()));
 
         assertThat(next).isEqualTo(end);
         assertThat(offsets).hasSize((int) end).endsWith(end - 1);
+    }
+
+    @Test
+    void shouldFailIfTheLogOfAStreamIsReplaced() {
+        Log log = new InMemoryLog(10_000_000);
+        SampleReads node = new SampleReads(log);
+        node.commit(1, "s", "s", "s");
+        EntrySource stream = node.streams.named("s");
+        Excerpt excerpt = new Excerpt(log, stream, stream.page(0, 1, 1), 3, Long.MAX_VALUE, 3, 3);
+        log.clear();
+        node.commit(2, "s", "s", "s");
+
+        assertThatThrownBy(() -> excerpt.read(entry -> {})).isInstanceOf(EntriesReplacedException.class);
+    }
+
+    private static Excerpt excerpt(Log log, long until, long enoughBytes) {
+        EntrySource source = new SampleReads(log).wholeLog;
+        return new Excerpt(log, source, source.page(0, (int) until, enoughBytes), until, enoughBytes, until, 0);
     }
 
     /** The same log, trimmed as soon as it was read from an offset. */

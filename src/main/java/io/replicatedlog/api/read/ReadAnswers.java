@@ -1,0 +1,103 @@
+package io.replicatedlog.api.read;
+
+import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.http.Query;
+import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.http.StreamedBody;
+import io.replicatedlog.http.Transfer;
+import io.replicatedlog.http.WaitingClients;
+import io.replicatedlog.http.WaitingClients.Client;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeThreads;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.container.AsyncResponse;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.StreamingOutput;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Answers readers on the threads that {@link NodeThreads#writeToReader} has for them. Thread-safe. */
+@ApplicationScoped
+class ReadAnswers {
+
+    @Inject
+    private ReplicatedLogNode node;
+
+    @Inject
+    private NodeConfig config;
+
+    @Inject
+    private NodeThreads threads;
+
+    @Inject
+    private Shutdown shutdown;
+
+    @Inject
+    private WaitingClients clients;
+
+    /** Answers a read of any source. */
+    void read(
+            HttpServletRequest request,
+            AsyncResponse suspended,
+            EntrySource source,
+            ReadFormat format,
+            ReadParameters given) {
+        ReadRequest read = given.request(source, format, config.bounds().maxReadWaitMs());
+        if (format != ReadFormat.HEADERS && !source.hasGaps()) {
+            LogPages.requireReadable(node.storage().log());
+        }
+        Client client = Client.of(request);
+        Consumer<CompletableFuture<Void>> watch = wait -> clients.watch(client, wait, () -> wait.complete(null));
+        answer(
+                request,
+                suspended,
+                awaitLevel(given.level()),
+                () -> node.read(source, read, threads::writeToReader, watch).thenApply(format::response));
+    }
+
+    /** Completes when this node may answer a read of this level. */
+    CompletionStage<Void> awaitLevel(String level) {
+        return Query.isLinearizable(level)
+                ? shutdown.unlessStopped(node.reads().await())
+                : CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * Makes a response and writes it. (JAX-RS may write the result of a returned stage on the thread that received the
+     * request.) A streamed body that fails breaks the connection.
+     *
+     * @param ready completes when the response may be made
+     * @param answer runs on a thread for readers, and completes on one
+     * @return completes when the response has been written or given up
+     */
+    CompletionStage<?> answer(
+            HttpServletRequest request,
+            AsyncResponse suspended,
+            CompletionStage<Void> ready,
+            Supplier<CompletionStage<Response>> answer) {
+        Transfer transfer = Transfer.of(request);
+        CompletableFuture<Void> begun = new CompletableFuture<>();
+        CompletionStage<?> written = begun.thenCompose(now -> ready)
+                .thenCompose(now -> answer.get())
+                .whenComplete((response, failure) -> suspended.resume(
+                        failure == null ? guarded(response, transfer) : ProblemMapper.answer(failure)));
+        ready.whenCompleteAsync((now, failure) -> begun.complete(null), threads::writeToReader);
+        return written;
+    }
+
+    private static Response guarded(Response response, Transfer transfer) {
+        return response.getEntity() instanceof StreamingOutput body
+                ? Response.fromResponse(response)
+                        .entity(new StreamedBody(body, transfer))
+                        .build()
+                : response;
+    }
+}

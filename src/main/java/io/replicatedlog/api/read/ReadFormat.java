@@ -1,0 +1,117 @@
+package io.replicatedlog.api.read;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.Excerpt;
+import jakarta.json.stream.JsonGenerator;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.StreamingOutput;
+import java.io.IOException;
+import java.io.OutputStream;
+
+/** Writes what any source answers: as a response in one of these formats, or as {@link Events}. */
+enum ReadFormat {
+    PAGE,
+    LINES,
+    HEADERS,
+    /** The messages alone. */
+    MESSAGES,
+    /** The messages, and the offset at which they continue. */
+    MESSAGES_AND_NEXT;
+
+    /** The header with the start offset of the log. */
+    static final String START = "Log-Start";
+
+    /** The header with the end offset. The entity tag has the same value, but proxies may change it. */
+    private static final String END = "Log-End";
+
+    /** One entry a line if the client prefers that; otherwise a page. */
+    static ReadFormat accepted(HttpHeaders headers) {
+        return headers.getAcceptableMediaTypes().stream()
+                .findFirst()
+                .filter(type -> type.toString().startsWith(JsonBody.ND_JSON))
+                .map(type -> LINES)
+                .orElse(PAGE);
+    }
+
+    /** Adds the end offset, which clients send as {@code If-Match} of an append. */
+    static Response ending(Response.ResponseBuilder response, long end) {
+        return response.header(END, end).tag(Long.toString(end)).build();
+    }
+
+    Response response(Excerpt excerpt) {
+        StreamingOutput body = out -> write(excerpt, out);
+        Response.ResponseBuilder response = this == HEADERS
+                ? Response.ok()
+                : Response.ok(body, this == LINES ? JsonBody.ND_JSON : MediaType.APPLICATION_JSON);
+        if (this == HEADERS || excerpt.source().hasGaps()) {
+            response.header(START, excerpt.log().start());
+        }
+        return this == MESSAGES || this == MESSAGES_AND_NEXT ? response.build() : ending(response, excerpt.end());
+    }
+
+    private void write(Excerpt excerpt, OutputStream out) throws IOException {
+        if (this == LINES) {
+            excerpt.read(entry -> out.write((EntryJson.of(entry) + '\n').getBytes(UTF_8)));
+            return;
+        }
+        // The generator is not closed, because that would close the container's stream.
+        JsonGenerator json = EntryJson.GENERATORS.createGenerator(out);
+        json.writeStartObject().writeStartArray(this == PAGE ? "entries" : "messages");
+        long next = excerpt.read(
+                this == PAGE ? entry -> EntryJson.write(json, entry) : entry -> json.write(entry.message()));
+        json.writeEnd();
+        if (this != MESSAGES) {
+            json.write("next", next);
+        }
+        if (this == PAGE) {
+            json.write("start", excerpt.log().start());
+            if (!excerpt.source().hasGaps()) {
+                json.write("end", excerpt.end());
+            }
+            json.write("committed", excerpt.committed());
+        }
+        json.writeEnd().flush();
+    }
+
+    /** Adds server-sent events to a text. The id of each one is the offset before the client's next entry. */
+    record Events(StringBuilder text) implements Cursor.Events {
+
+        /**
+         * A text without an entry, which shows that the connection works. Its event gives the client an id to resume
+         * from, and has data, because some libraries drop an id without data. The Java client reads the line before it.
+         */
+        static String idle(Cursor cursor) {
+            long next = cursor.next();
+            String line = cursor.source().hasGaps()
+                    ? "id: " + (next - 1)
+                    : ": end " + cursor.source().end();
+            return line + "\n\n" + event("position", next - 1, "{\"next\":" + next + "}");
+        }
+
+        @Override
+        public void entry(Entry entry) {
+            text.append(event("entry", entry.offset(), EntryJson.of(entry)));
+        }
+
+        @Override
+        public void cut(long end) {
+            text.append(event("cut", end - 1, "{\"end\":" + end + "}"));
+        }
+
+        @Override
+        public void trimmed(long start) {
+            text.append(event("trimmed", start - 1, "{\"start\":" + start + "}"));
+        }
+
+        /** One event, whose data must be on one line. */
+        private static String event(String name, long id, String data) {
+            return "event: " + name + "\nid: " + id + "\ndata: " + data + "\n\n";
+        }
+    }
+}

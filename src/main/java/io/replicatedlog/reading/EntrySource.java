@@ -1,0 +1,40 @@
+package io.replicatedlog.reading;
+
+import io.replicatedlog.log.Entry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** What a client reads: the whole log, or some of its entries in the same order. Thread-safe; may wait for the disk. */
+public interface EntrySource {
+
+    /**
+     * Entries in memory.
+     *
+     * @param next the offset from which the next page continues; above all entries that were examined
+     * @param bytes the total size of the messages in UTF-8
+     */
+    record Page(List<Entry> entries, long next, long bytes) {}
+
+    /**
+     * The entries from an offset on. A source without gaps may end the page before it reaches a limit.
+     *
+     * @param enoughBytes the page ends with the entry that reaches this total size of messages
+     * @throws io.replicatedlog.log.TrimmedException if entries of this source from {@code from} on were trimmed
+     */
+    Page page(long from, int most, long enoughBytes);
+
+    /** The newest entry, or none. */
+    Page newest();
+
+    /** The offset below which this source shows all its entries. */
+    long end();
+
+    /** The offset after {@code count} entries from an offset on, but not above {@code end}; at least {@code from}. */
+    long endAfter(long from, long count, long end);
+
+    /** Waits in {@link WaitingReaders} until there is an entry at or after an offset. */
+    CompletableFuture<Void> await(long from);
+
+    /** Returns whether this source omits entries of the log. Such a source must show only committed ones. */
+    boolean hasGaps();
+}

@@ -1,0 +1,27 @@
+package io.replicatedlog.reading;
+
+/**
+ * What a client asks of a source.
+ *
+ * @param from the first offset, or {@link #START}, {@link #END} or {@link #NEWEST}
+ * @param limit the most entries; 0 asks the whole log for its end alone
+ * @param isPage whether the client keeps the answer in memory, so that it must end at {@link #PAGE_BYTES}
+ * @param waitMs how long to wait if there is no entry yet
+ */
+public record ReadRequest(long from, long limit, boolean isPage, long waitMs) {
+
+    /** The start of the log. */
+    public static final long START = -1;
+
+    /** Skips all entries that are there. */
+    public static final long END = -2;
+
+    /** The newest entry: a read answers it alone, and a cursor starts with it. */
+    public static final long NEWEST = -3;
+
+    /** The most entries in a page of a source with gaps, which this node keeps in memory, too. */
+    public static final int MAX_PAGE_ENTRIES = 10_000;
+
+    /** The total size of messages at which a page ends. */
+    static final long PAGE_BYTES = 16 * 1024 * 1024;
+}

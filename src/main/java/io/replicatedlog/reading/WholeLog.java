@@ -1,0 +1,53 @@
+package io.replicatedlog.reading;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.Records;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** All entries that a level shows. */
+public record WholeLog(Log log, WaitingReaders readers, ReadLevel level) implements EntrySource {
+
+    @Override
+    public Page page(long from, int most, long enoughBytes) {
+        LogPages.requireKept(log, from);
+        Records records = LogPages.next(log, from, endAfter(from, most, end()));
+        List<Entry> entries = new ArrayList<>(records.count());
+        long bytes = 0;
+        for (Entry entry : records) {
+            entries.add(entry);
+            bytes += records.messageSizeAt(entry.offset());
+            if (bytes >= enoughBytes) {
+                break;
+            }
+        }
+        return new Page(entries, from + entries.size(), bytes);
+    }
+
+    @Override
+    public Page newest() {
+        return page(Math.max(log.start(), end() - 1), 1, 1);
+    }
+
+    @Override
+    public long end() {
+        return readers.end(level);
+    }
+
+    @Override
+    public long endAfter(long from, long count, long end) {
+        return from + Math.min(count, Math.max(0, end - from));
+    }
+
+    @Override
+    public CompletableFuture<Void> await(long from) {
+        return readers.await(level, from);
+    }
+
+    @Override
+    public boolean hasGaps() {
+        return false;
+    }
+}

@@ -1,0 +1,115 @@
+package io.replicatedlog.streams;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.WaitingReaders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The committed entries that carry one name.
+ *
+ * @param extendIndex extends the index on another thread, which wakes the readers of streams with new entries
+ */
+record NamedStream(String name, Log log, StreamIndex index, WaitingReaders readers, Runnable extendIndex)
+        implements EntrySource {
+
+    @Override
+    public Page page(long from, int most, long enoughBytes) {
+        long end = index.extend();
+        long start = log.start();
+        requireKept(from);
+        long[] offsets = index.between(name, Math.max(from, start), end, most);
+        if (log.start() > start) {
+            requireKept(from); // entries that were trimmed meanwhile may be missing
+        }
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        for (long offset : offsets) {
+            Records one = log.read(offset, 1, 1);
+            if (one.isEmpty()) {
+                return new Page(entries, offset, bytes); // the log was replaced
+            }
+            entries.add(one.iterator().next());
+            bytes += one.messageSizeAt(offset);
+            if (bytes >= enoughBytes || entries.size() == most) {
+                return new Page(entries, offset + 1, bytes);
+            }
+        }
+        return new Page(entries, Math.max(from, end), bytes);
+    }
+
+    /** Checks that no entry of this stream from an offset on was trimmed. */
+    private void requireKept(long from) {
+        if (index.mayLack(name, from)) {
+            long start = log.start();
+            throw new TrimmedException(from, start, log.epochBefore(start));
+        }
+    }
+
+    @Override
+    public Page newest() {
+        long end = index.extend();
+        long last = index.last(name);
+        if (!index.isKnown(name) || last < log.start()) {
+            return new Page(List.of(), end, 0);
+        }
+        try {
+            Records one = log.read(last, 1, 1);
+            List<Entry> entries =
+                    one.isEmpty() ? List.of() : List.of(one.iterator().next());
+            long bytes = one.isEmpty() ? 0 : one.messageSizeAt(last);
+            return new Page(entries, Math.max(end, last + 1), bytes); // the index may have grown since
+        } catch (TrimmedException e) {
+            return newest(); // trimmed since the check above
+        }
+    }
+
+    @Override
+    public long end() {
+        return readers.end(ReadLevel.COMMITTED);
+    }
+
+    @Override
+    public long endAfter(long from, long count, long end) {
+        if (count == 0) {
+            return from;
+        }
+        long known = Math.max(from, Math.min(end, index.extend()));
+        if (count > known - from) {
+            return known;
+        }
+        long next = from;
+        for (long left = count; left > 0; ) {
+            long[] offsets = index.between(name, next, known, (int) Math.min(left, LogPages.PAGE_ENTRIES));
+            if (offsets.length == 0) {
+                return known;
+            }
+            left -= offsets.length;
+            next = offsets[offsets.length - 1] + 1;
+        }
+        return next;
+    }
+
+    @Override
+    public CompletableFuture<Void> await(long from) {
+        CompletableFuture<Void> future = readers.await(name, from, extendIndex);
+        if (index.isKnown(name) && index.last(name) >= from) { // arrived before this reader was registered
+            future.complete(null);
+        } else {
+            extendIndex.run();
+        }
+        return future;
+    }
+
+    @Override
+    public boolean hasGaps() {
+        return true;
+    }
+}
