@@ -9,11 +9,13 @@ ARG BASE=eclipse-temurin:17-jre
 FROM ${BUILD} AS build
 USER root
 WORKDIR /build
-# Once without sources: what Maven fetches, the runtime above all, is a layer that stays until pom.xml changes.
+# Once without sources: what Maven fetches, the runtime above all, is a layer that stays until a POM changes.
+# The image has the server alone, which needs the client only in its tests.
 COPY pom.xml .
-RUN mvn -q -B resources:resources compiler:compile war:war liberty:install-server
+COPY server/pom.xml server/
+RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:install-server
 COPY src/main/ src/main/
-RUN mvn -q -B resources:resources compiler:compile war:war liberty:create liberty:deploy
+RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:create liberty:deploy
 # Only the features that the configuration names, and those of doors that are still open: they can be closed when a container starts.
 RUN TLS=on CLIENT_AUTHENTICATION=jwt TELEMETRY=on \
       target/liberty/wlp/bin/server package replicated-log --include=minify --archive=/build/minified.jar && \

@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which packages may use each other, what the classes of a node may depend on, and which names no class has. */
 @AnalyzeClasses(packages = "io.replicatedlog", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -110,7 +111,9 @@ class ArchitectureTest {
                         "runtime",
                         "log",
                         "tracing"));
-        DEPENDENCIES.put("lifecycle", List.of(NODE, "api", "http", "election", "primary", "heartbeat", "protocol", "runtime", "log"));
+        DEPENDENCIES.put(
+                "lifecycle",
+                List.of(NODE, "api", "http", "election", "primary", "heartbeat", "protocol", "runtime", "log"));
         DEPENDENCIES.put("health", List.of("election", "runtime"));
         DEPENDENCIES.put(
                 "metrics",
@@ -277,9 +280,9 @@ class ArchitectureTest {
     static final ArchRule NAMES_DESCRIBE_CLASSES =
             noClasses().should().haveNameMatching(".*(Manager|Helper|Utils?|Impl)(\\$.*)?");
 
-    @Test
-    void shouldSayWhatEachPackageIsFor() throws IOException {
-        Path sources = Path.of("src/main/java");
+    @ParameterizedTest
+    @ValueSource(strings = {"src/main/java/io", "clients/java/src/main/java/io"})
+    void shouldSayWhatEachPackageIsFor(Path sources) throws IOException {
         try (Stream<Path> files = Files.walk(sources)) {
             List<Path> packages = files.filter(file -> file.toString().endsWith(".java"))
                     .map(Path::getParent)

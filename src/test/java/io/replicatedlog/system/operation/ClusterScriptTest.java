@@ -68,7 +68,8 @@ class ClusterScriptTest {
             }
         }
         Files.createDirectories(checkout.resolve("src/main"));
-        Files.createFile(checkout.resolve("pom.xml"));
+        write("pom.xml", "");
+        write("server/pom.xml", "");
         Path target = Files.createDirectory(checkout.resolve("target"));
         Files.createSymbolicLink(
                 target.resolve("classes"), Path.of("target/classes").toAbsolutePath());

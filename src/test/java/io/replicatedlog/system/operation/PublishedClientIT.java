@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PublishedClientIT {
 
     private static final String JAR = "target/replicated-log-client.jar";
-    private static final Pattern LIBRARY = Pattern.compile(":(compile|runtime|provided):(\\S+\\.jar)");
+    private static final Pattern LIBRARY = Pattern.compile(":(?:compile|runtime):(\\S+\\.jar)");
     private static final String PROGRAM = """
             package shop;
 
@@ -52,9 +53,6 @@ class PublishedClientIT {
 
     /** The client's jar, with the libraries that Maven adds to a program's class path because of the POM. */
     private static String jars;
-
-    /** The libraries that the client is compiled with. */
-    private static String allLibraries;
 
     @BeforeAll
     static void startNode() throws IOException {
@@ -80,22 +78,15 @@ class PublishedClientIT {
                 "mvn",
                 "-B",
                 "-f",
-                "target/client/pom.xml",
+                "clients/java/pom.xml",
                 "org.apache.maven.plugins:maven-dependency-plugin:"
                         + System.getProperty("maven-dependency-plugin.version") + ":list",
                 "-DoutputAbsoluteArtifactFilename",
                 "-DoutputFile=" + list));
-        String libraries = Files.readString(list);
-        jars = JAR + File.pathSeparator + path(libraries, List.of("compile", "runtime"));
-        allLibraries = path(libraries, List.of("compile", "runtime", "provided"));
-    }
-
-    private static String path(String libraries, List<String> scopes) {
-        return LIBRARY.matcher(libraries)
+        jars = LIBRARY.matcher(Files.readString(list))
                 .results()
-                .filter(library -> scopes.contains(library.group(1)))
-                .map(library -> library.group(2))
-                .collect(Collectors.joining(File.pathSeparator));
+                .map(library -> library.group(1))
+                .collect(Collectors.joining(File.pathSeparator, JAR + File.pathSeparator, ""));
     }
 
     @Test
@@ -117,17 +108,13 @@ class PublishedClientIT {
                 .isEqualTo("led by n1");
     }
 
-    /** The build adds the descriptor to compiled classes without comparing the two. */
     @Test
-    void shouldRequireAllModulesThatTheClientUses() throws IOException {
-        List<String> arguments = new ArrayList<>(List.of(
-                "--module-path", allLibraries, "-d", elsewhere.resolve("client").toString()));
-        arguments.add("src/main/client/module-info.java");
-        try (Stream<Path> sources = Files.walk(Path.of("src/main/java/io/replicatedlog/client"))) {
-            sources.map(Path::toString).filter(file -> file.endsWith(".java")).forEach(arguments::add);
+    void shouldComeWithItsSources() throws IOException {
+        try (FileSystem sources = FileSystems.newFileSystem(Path.of("target/replicated-log-client-sources.jar"))) {
+            assertThat(sources.getPath("module-info.java")).exists();
+            assertThat(sources.getPath("io/replicatedlog/client/LogClient.java"))
+                    .exists();
         }
-
-        compile(arguments.toArray(String[]::new));
     }
 
     private static String program() throws IOException {

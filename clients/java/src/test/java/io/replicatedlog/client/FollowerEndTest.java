@@ -33,13 +33,15 @@ class FollowerEndTest {
 
     private final ScriptedNodes nodes = new ScriptedNodes(1);
     private final LogClient client = new LogClient(
-            new Appender(
-                    nodes.nodes(), () -> "key", new Appender.Limits(1, 1, 1, 1, 1, false), ScriptedNodes.callbacks()),
-            1,
-            nodes.nodes(),
-            ScriptedNodes::callbacks,
-            1_000,
-            1_000,
+            new LogWriter(
+                    new Appender(
+                            nodes.nodes(),
+                            () -> "key",
+                            new Appender.Limits(1, 1, 1, 1, 1, false),
+                            ScriptedNodes.callbacks()),
+                    1,
+                    1_000),
+            new LogReader(nodes.nodes(), ScriptedNodes::callbacks, 1_000),
             () -> {});
     private final LogLines log = new LogLines(Following.class);
 

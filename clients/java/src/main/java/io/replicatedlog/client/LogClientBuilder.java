@@ -146,13 +146,11 @@ public final class LogClientBuilder {
         Supplier<Callbacks> callbacks = () -> new Callbacks(application, own);
         Appender.Limits limits = new Appender.Limits(
                 maxRequestMessages, maxRequestBytes, maxMessages, maxBytes, timeout.toMillis(), endsAfterFailure);
+        Appender appender =
+                new Appender(nodes(transport, time), () -> UUID.randomUUID().toString(), limits, callbacks.get());
         return new LogClient(
-                new Appender(nodes(transport, time), () -> UUID.randomUUID().toString(), limits, callbacks.get()),
-                maxMessageBytes,
-                nodes(transport, time),
-                callbacks,
-                timeout.toMillis(),
-                closeTimeout.toMillis(),
+                new LogWriter(appender, maxMessageBytes, closeTimeout.toMillis()),
+                new LogReader(nodes(transport, time), callbacks, timeout.toMillis()),
                 () -> {
                     time.close();
                     own.close();

@@ -1,23 +1,12 @@
 package io.replicatedlog.client;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
-import io.replicatedlog.client.UnavailableException.Reason;
 import jakarta.json.JsonObject;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.logging.Logger;
 
 /**
  * A client of the replicated log: appends messages, and reads and follows the log. The log stores each message once and
@@ -40,63 +29,27 @@ import java.util.logging.Logger;
  */
 public class LogClient implements AutoCloseable {
 
-    private static final Logger LOG = Logger.getLogger(LogClient.class.getName());
-
-    private static final String CLOSED = "The client was closed";
+    /** Why appends and reads fail after {@link #close}. */
+    static final String CLOSED = "The client was closed";
 
     private static final String ENTRIES = "/api/v1/entries";
 
     private static final AppendOptions OPTIONS = new AppendOptions();
 
-    private final Appender appender;
-    private final int maxMessageBytes;
-
-    /** The nodes for reads. Appends have their own route, which leads to the primary. */
-    private final Nodes nodes;
-
-    /** Creates an independent queue of callbacks for each read and each subscriber. */
-    private final Supplier<Callbacks> callbacks;
-
-    private final long timeoutMs;
-    private final long closeTimeoutMs;
-
-    /** Stops the threads of the client. */
+    private final LogWriter writer;
+    private final LogReader reader;
     private final Runnable stopThreads;
 
-    /** Cancels the pending reads and the open subscriptions; one task for each. */
-    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
-
-    private volatile boolean isClosed;
-
-    /**
-     * Creates a client from its parts.
-     *
-     * @param nodes the nodes for reads
-     * @param callbacks creates an executor that runs one task after another, for each reader
-     * @param timeoutMs the time limit of a read, and of a subscription without a usable token
-     * @param closeTimeoutMs the time that {@link #close} waits for appends
-     * @param stopThreads stops the threads of the client
-     */
-    LogClient(
-            Appender appender,
-            int maxMessageBytes,
-            Nodes nodes,
-            Supplier<Callbacks> callbacks,
-            long timeoutMs,
-            long closeTimeoutMs,
-            Runnable stopThreads) {
-        this.appender = appender;
-        this.maxMessageBytes = maxMessageBytes;
-        this.nodes = nodes;
-        this.callbacks = callbacks;
-        this.timeoutMs = timeoutMs;
-        this.closeTimeoutMs = closeTimeoutMs;
+    /** @param stopThreads stops the threads of the client */
+    LogClient(LogWriter writer, LogReader reader, Runnable stopThreads) {
+        this.writer = writer;
+        this.reader = reader;
         this.stopThreads = stopThreads;
     }
 
     /** For proxies and mocks, which override every method that is called. */
     protected LogClient() {
-        this(null, 0, null, null, 0, 0, null);
+        this(null, null, null);
     }
 
     /**
@@ -173,13 +126,7 @@ public class LogClient implements AutoCloseable {
         if (options.expectedEnd().equals(OptionalLong.of(AppendOptions.EMPTY))) {
             throw new IllegalArgumentException("The message has no stream that could be empty; use stream(name)");
         }
-        return append(message, "", options);
-    }
-
-    /** @param stream the name of the message's stream; empty for none */
-    CompletionStage<Appended> append(String message, String stream, AppendOptions options) {
-        return appender.append(
-                MessageJson.of(message, maxMessageBytes), stream, Objects.requireNonNull(options, "options"));
+        return writer.append(message, "", options);
     }
 
     /**
@@ -193,7 +140,7 @@ public class LogClient implements AutoCloseable {
      * @throws IllegalArgumentException if the name has other characters or another length
      */
     public LogStream stream(String name) {
-        return new LogStream(this, name);
+        return new LogStream(writer, reader, name);
     }
 
     /**
@@ -213,7 +160,7 @@ public class LogClient implements AutoCloseable {
      *     another append
      */
     public CompletionStage<Void> ready() {
-        return appender.ready();
+        return writer.ready();
     }
 
     /**
@@ -229,7 +176,7 @@ public class LogClient implements AutoCloseable {
      *     pending
      */
     public Optional<String> failure() {
-        return appender.failure();
+        return writer.failure();
     }
 
     /**
@@ -253,7 +200,7 @@ public class LogClient implements AutoCloseable {
      * @param level {@link Level#LOCAL} or {@link Level#COMMITTED}
      */
     public Flow.Publisher<LogEvent> follow(long from, Level level) {
-        return publisher(() -> new DeliveredEntries(from), level);
+        return reader.publisher(ENTRIES, () -> new DeliveredEntries(from), level);
     }
 
     /**
@@ -269,7 +216,7 @@ public class LogClient implements AutoCloseable {
      */
     public Flow.Publisher<LogEvent> follow(Position after, Level level) {
         Objects.requireNonNull(after, "after");
-        return publisher(() -> new DeliveredEntries(after), level);
+        return reader.publisher(ENTRIES, () -> new DeliveredEntries(after), level);
     }
 
     /**
@@ -288,7 +235,7 @@ public class LogClient implements AutoCloseable {
      *     completes with that exception
      */
     public Follower follow(long from, Level level, Consumer<? super LogEvent> handler) {
-        return follow(ENTRIES, new DeliveredEntries(from), level, handler);
+        return reader.follow(ENTRIES, new DeliveredEntries(from), level, handler);
     }
 
     /**
@@ -296,28 +243,7 @@ public class LogClient implements AutoCloseable {
      * handler, like {@link #follow(long, Level, Consumer)}.
      */
     public Follower follow(Position after, Level level, Consumer<? super LogEvent> handler) {
-        return follow(ENTRIES, new DeliveredEntries(after), level, handler);
-    }
-
-    private Flow.Publisher<LogEvent> publisher(Supplier<DeliveredEntries> delivered, Level level) {
-        return subscriber ->
-                subscribe(ENTRIES, delivered.get(), level, Objects.requireNonNull(subscriber, "subscriber"));
-    }
-
-    /** @param path where the nodes send the entries */
-    Follower follow(String path, Delivered delivered, Level level, Consumer<? super LogEvent> handler) {
-        HandlerSubscriber subscriber = new HandlerSubscriber(handler);
-        subscribe(path, delivered, level, subscriber).thenRun(subscriber::onComplete);
-        return subscriber;
-    }
-
-    private CompletableFuture<Void> subscribe(
-            String path, Delivered delivered, Level level, Flow.Subscriber<? super LogEvent> subscriber) {
-        Following following =
-                new Following(nodes, path, delivered, level, timeoutMs, subscriber, callbacks.get()::enqueue);
-        CompletableFuture<Void> ended = following.start();
-        cancelOnClose(ended, following::close);
-        return ended;
+        return reader.follow(ENTRIES, new DeliveredEntries(after), level, handler);
     }
 
     /**
@@ -338,7 +264,8 @@ public class LogClient implements AutoCloseable {
      *     {@link RefusedException#start} is then the first offset of the log
      */
     public CompletionStage<Page> read(long from, int limit, Level level) {
-        return get(ENTRIES + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
+        return reader.get(
+                ENTRIES + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
     }
 
     /**
@@ -349,7 +276,7 @@ public class LogClient implements AutoCloseable {
      * }</pre>
      */
     public CompletionStage<Long> end(Level level) {
-        return get(
+        return reader.get(
                 ENTRIES + "?from=end&limit=1&level=" + level.parameter(),
                 reply -> ReplyJson.page(reply).end());
     }
@@ -362,7 +289,7 @@ public class LogClient implements AutoCloseable {
      * }</pre>
      */
     public CompletionStage<JsonObject> cluster() {
-        return get("/api/v1/cluster", reply -> ReplyJson.object(reply.body()));
+        return reader.get("/api/v1/cluster", reply -> ReplyJson.object(reply.body()));
     }
 
     /**
@@ -374,38 +301,8 @@ public class LogClient implements AutoCloseable {
      */
     @Override
     public void close() {
-        try {
-            appender.close().get(closeTimeoutMs, MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException | ExecutionException e) {
-            LOG.warning(() -> "Closed after " + closeTimeoutMs
-                    + " ms with pending appends or callbacks; the appends fail, and the callbacks run later");
-        }
-        appender.abort(CLOSED);
-        isClosed = true;
-        cancellations.forEach(Runnable::run);
+        writer.close();
+        reader.close();
         stopThreads.run();
-    }
-
-    <T> CompletionStage<T> get(String path, Function<Reply, T> parser) {
-        Call call = new Call(nodes, NodeRequest.read(path), nodes.time().nowMs() + timeoutMs);
-        Callbacks dependents = callbacks.get();
-        Stage<T> stage = new Stage<>(dependents);
-        CompletableFuture<Reply> reply = call.send();
-        reply.thenApply(parser).whenComplete((value, failure) -> {
-            stage.setResult(value, failure == null ? null : call.exception(failure));
-            dependents.enqueue(stage::publish);
-        });
-        cancelOnClose(reply, () -> call.abort(Reason.CLOSED, CLOSED));
-        return stage;
-    }
-
-    private void cancelOnClose(CompletableFuture<?> pending, Runnable cancellation) {
-        cancellations.add(cancellation);
-        pending.whenComplete((any, failure) -> cancellations.remove(cancellation));
-        if (isClosed) {
-            cancellation.run();
-        }
     }
 }

@@ -3,7 +3,6 @@ package io.replicatedlog.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.runtime.ManualTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,7 +17,7 @@ final class ScriptedNodes implements Transport {
 
     static final long ANSWER_TIMEOUT_MS = 5_000;
 
-    private final ManualTime clock = new ManualTime();
+    private final VirtualTime clock = new VirtualTime();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final Nodes nodes;
 
@@ -60,20 +59,9 @@ final class ScriptedNodes implements Transport {
 
     /** @param hasToken true if the client sends a token, which it can renew */
     ScriptedNodes(int count, boolean hasToken) {
-        Time time = new Time() {
-            @Override
-            public long nowMs() {
-                return clock.nowMs();
-            }
-
-            @Override
-            public Runnable after(long delayMs, Runnable task) {
-                return clock.after(delayMs, task);
-            }
-        };
         List<String> names =
                 IntStream.range(0, count).mapToObj(i -> "http://n" + i).toList();
-        nodes = new Nodes(names, this, new Route(count, new SplittableRandom(1)), time, hasToken, ANSWER_TIMEOUT_MS);
+        nodes = new Nodes(names, this, new Route(count, new SplittableRandom(1)), clock, hasToken, ANSWER_TIMEOUT_MS);
     }
 
     /** Runs callbacks at once, on the thread of the caller. */

@@ -27,22 +27,25 @@ public class LogStream {
 
     private static final AppendOptions OPTIONS = new AppendOptions();
 
-    private final LogClient log;
+    private final LogWriter writer;
+    private final LogReader reader;
     private final String name;
 
     /** @throws IllegalArgumentException if the log does not accept the name */
-    LogStream(LogClient log, String name) {
+    LogStream(LogWriter writer, LogReader reader, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("Invalid name of a stream \"" + name
                     + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..");
         }
-        this.log = log;
+        this.writer = writer;
+        this.reader = reader;
         this.name = name;
     }
 
     /** For mocks, which override every method that is called. */
     protected LogStream() {
-        this.log = null;
+        this.writer = null;
+        this.reader = null;
         this.name = "";
     }
 
@@ -70,7 +73,7 @@ public class LogStream {
      * @throws IllegalArgumentException if the message is too large, or contains an unpaired surrogate
      */
     public CompletionStage<Appended> append(String message, AppendOptions options) {
-        return log.append(message, name, options);
+        return writer.append(message, name, options);
     }
 
     /**
@@ -96,7 +99,8 @@ public class LogStream {
      *     {@link RefusedException#start} is then the first offset of the log
      */
     public CompletionStage<Page> read(long from, int limit, Level level) {
-        return log.get(path() + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
+        return reader.get(
+                path() + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
     }
 
     /**
@@ -105,7 +109,7 @@ public class LogStream {
      * @return empty if the stream has no entries
      */
     public CompletionStage<Optional<LogEvent.Entry>> last() {
-        return log.get(
+        return reader.get(
                 path() + "?from=last&level=" + Level.LINEARIZABLE.parameter(),
                 reply -> ReplyJson.page(reply).entries().stream().findFirst());
     }
@@ -132,7 +136,7 @@ public class LogStream {
      */
     public Follower follow(Position after, Consumer<? super LogEvent> handler) {
         Objects.requireNonNull(after, "after");
-        return log.follow(path(), new DeliveredStreamEntries(after), Level.COMMITTED, handler);
+        return reader.follow(path(), new DeliveredStreamEntries(after), Level.COMMITTED, handler);
     }
 
     private String path() {

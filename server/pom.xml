@@ -1,0 +1,478 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The server. Its sources are in ../src and its results in ../target. This file is not beside them because a WAR cannot have modules. -->
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.replicatedlog</groupId>
+    <artifactId>replicated-log-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>replicated-log</artifactId>
+  <packaging>war</packaging>
+
+  <name>Replicated Log</name>
+  <description>A replicated log you can curl: one primary, any number of secondaries, one ordered list.</description>
+
+  <properties>
+    <sources>../src</sources>
+  </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.jboss.arquillian</groupId>
+        <artifactId>arquillian-bom</artifactId>
+        <version>${arquillian.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
+  <dependencies>
+    <dependency>
+      <groupId>jakarta.platform</groupId>
+      <artifactId>jakarta.jakartaee-api</artifactId>
+      <version>${jakartaee.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.microprofile</groupId>
+      <artifactId>microprofile</artifactId>
+      <version>${microprofile.version}</version>
+      <type>pom</type>
+      <scope>provided</scope>
+    </dependency>
+    <!-- No longer part of MicroProfile's platform; a feature of the runtime still. -->
+    <dependency>
+      <groupId>org.eclipse.microprofile.metrics</groupId>
+      <artifactId>microprofile-metrics-api</artifactId>
+      <version>${microprofile-metrics.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- Part of the runtime only where telemetry is on; it wins then. Without it, this does nothing. -->
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+    </dependency>
+    <!-- Draws the console's charts: served by this node, from META-INF/resources/webjars. -->
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>uplot</artifactId>
+      <version>${uplot.version}</version>
+    </dependency>
+
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-client</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Test libraries log with SLF4J, which warns if it has no provider. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-nop</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-java</artifactId>
+      <version>${selenium.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- What a node sends to a collector of traces. -->
+    <dependency>
+      <groupId>io.opentelemetry.proto</groupId>
+      <artifactId>opentelemetry-proto</artifactId>
+      <version>${opentelemetry-proto.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit-junit5</artifactId>
+      <version>${archunit.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <version>${lincheck.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-client-api</artifactId>
+      <version>${kubernetes-client.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId>
+      <artifactId>openshift-model-monitoring</artifactId>
+      <version>${kubernetes-client.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.parsson</groupId>
+      <artifactId>parsson</artifactId>
+      <version>${parsson.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.yaml</groupId>
+      <artifactId>snakeyaml</artifactId>
+      <version>${snakeyaml.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.jboss.arquillian.junit5</groupId>
+      <artifactId>arquillian-junit5-container</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.openliberty.arquillian</groupId>
+      <artifactId>arquillian-liberty-managed-jakarta</artifactId>
+      <version>${arquillian-liberty.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.openliberty.arquillian</groupId>
+          <artifactId>arquillian-liberty-support-jakarta</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.microshed</groupId>
+      <artifactId>microshed-testing-core-jakarta</artifactId>
+      <version>${microshed.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- The platform's newer JSON has its own. -->
+        <exclusion>
+          <groupId>org.glassfish</groupId>
+          <artifactId>jakarta.json</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <finalName>replicated-log</finalName>
+    <directory>../target</directory>
+
+    <plugins>
+      <plugin>
+        <artifactId>maven-war-plugin</artifactId>
+        <version>${maven-war-plugin.version}</version>
+        <configuration>
+          <!-- Liberty's plugin understands only a relative path here. -->
+          <warSourceDirectory>${sources}/main/webapp</warSourceDirectory>
+          <failOnMissingWebXml>false</failOnMissingWebXml>
+          <!-- A class that was deleted must not live on in the WAR. -->
+          <outdatedCheckPath>/</outdatedCheckPath>
+        </configuration>
+      </plugin>
+
+      <!-- The client's jar is also this artifact's classifier "client", for programs that depend on that. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>client</id>
+            <phase>package</phase>
+            <goals>
+              <goal>attach-artifact</goal>
+            </goals>
+            <configuration>
+              <artifacts>
+                <artifact>
+                  <file>${project.build.directory}/replicated-log-client.jar</file>
+                  <classifier>client</classifier>
+                </artifact>
+              </artifacts>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- Puts the runtime, the server's configuration and the WAR under target/liberty; `mvn liberty:dev` is the
+           development loop. The plugin cannot expand server.env, so .mvn/jvm.config tells it which files server.xml includes. -->
+      <plugin>
+        <groupId>io.openliberty.tools</groupId>
+        <artifactId>liberty-maven-plugin</artifactId>
+        <configuration>
+          <serverName>replicated-log</serverName>
+          <configDirectory>${sources}/main/liberty/config</configDirectory>
+          <skipInstallFeature>true</skipInstallFeature>
+          <stripVersion>true</stripVersion>
+          <looseApplication>false</looseApplication>
+          <deployPackages>project</deployPackages>
+          <!-- In the development loop an Enter would run all tests, for minutes, between the lines of the node. -->
+          <skipTests>true</skipTests>
+        </configuration>
+        <executions>
+          <execution>
+            <id>server</id>
+            <phase>package</phase>
+            <goals>
+              <goal>create</goal>
+              <goal>deploy</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- The software bill of materials: what Maven knows, and the features of the runtime that the server's
+           configuration names, which only Liberty knows. -->
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <version>${cyclonedx-maven-plugin.version}</version>
+        <configuration>
+          <outputFormat>xml</outputFormat>
+          <schemaVersion>1.6</schemaVersion>
+          <skipAttach>true</skipAttach>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>makeBom</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
+        <executions>
+          <!-- The runtime's script cannot read server.env in a directory whose name has a space. -->
+          <execution>
+            <id>paths-with-spaces</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <replace file="${project.build.directory}/liberty/wlp/bin/server" token="eval &quot;. $1&quot;" value=". &quot;$1&quot;"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>features</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <xslt in="${project.build.directory}/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml"
+                      style="${sources}/main/sbom/features.xsl" force="true">
+                  <param name="version" expression="${liberty.version}"/>
+                  <param name="config" expression="${project.basedir}/${sources}/main/liberty/config/"/>
+                </xslt>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>client</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>../clients/java/target</directory>
+                  <includes>
+                    <include>replicated-log-client*.jar</include>
+                  </includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+          <!-- The server that the wiring test deploys to, from the same installation. -->
+          <execution>
+            <id>wiring-server</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy-resources</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/liberty/wlp/usr/servers/wiring</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${sources}/test/liberty/wiring</directory>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <workingDirectory>${project.parent.basedir}</workingDirectory>
+          <systemPropertyVariables>
+            <simulation.seeds>${simulation.seeds}</simulation.seeds>
+          </systemPropertyVariables>
+          <!-- The package of the longest, the simulation, comes early. -->
+          <forkCount>2</forkCount>
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <workingDirectory>${project.parent.basedir}</workingDirectory>
+          <argLine>-Djava.util.logging.config.file=src/test/resources/logging.properties</argLine>
+          <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
+          <skipTests>${skipTests}</skipTests>
+          <includes>
+            <include>${integration.tests}</include>
+          </includes>
+          <systemPropertyVariables>
+            <maven-dependency-plugin.version>${maven-dependency-plugin.version}</maven-dependency-plugin.version>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- -Dtest names a test of the client. Any other name that matches no test here fails the build. -->
+    <profile>
+      <id>test-of-the-client</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../clients/java/src/test/java/io/replicatedlog/client/${test}.java</exists>
+        </file>
+      </activation>
+      <properties>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <!-- One file that runs: java -jar target/replicated-log.jar. ./cluster builds without it. -->
+    <profile>
+      <id>runnable</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>io.openliberty.tools</groupId>
+            <artifactId>liberty-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>runnable</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>package</goal>
+                </goals>
+                <configuration>
+                  <packageType>jar</packageType>
+                  <include>minify,runnable</include>
+                  <packageDirectory>${project.build.directory}</packageDirectory>
+                  <packageName>${project.build.finalName}</packageName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>runnable-settings</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <jar update="true" destfile="${project.build.directory}/${project.build.finalName}.jar">
+                      <zipfileset dir="${sources}/main/runnable" prefix="wlp/usr/servers/replicated-log/configDropins/overrides"/>
+                    </jar>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- What ./lab peers measures this log beside. -->
+    <profile>
+      <id>peers</id>
+      <properties>
+        <jnats.version>2.21.1</jnats.version>
+        <kafka.version>4.1.0</kafka.version>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.nats</groupId>
+          <artifactId>jnats</artifactId>
+          <version>${jnats.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.apache.kafka</groupId>
+          <artifactId>kafka_2.13</artifactId>
+          <version>${kafka.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>add-test-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>${sources}/peers/java</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
