@@ -19,7 +19,7 @@
 
   <properties>
     <!-- Each module sets this to its folder "src". With Maven's default, `mvn liberty:dev` takes the server's sources for those of this POM. -->
-    <sources>none</sources>
+    <source.folder>none</source.folder>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -116,16 +116,16 @@
   </dependencies>
 
   <build>
-    <sourceDirectory>${sources}/main/java</sourceDirectory>
-    <testSourceDirectory>${sources}/test/java</testSourceDirectory>
+    <sourceDirectory>${source.folder}/main/java</sourceDirectory>
+    <testSourceDirectory>${source.folder}/test/java</testSourceDirectory>
     <resources>
       <resource>
-        <directory>${sources}/main/resources</directory>
+        <directory>${source.folder}/main/resources</directory>
       </resource>
     </resources>
     <testResources>
       <testResource>
-        <directory>${sources}/test/resources</directory>
+        <directory>${source.folder}/test/resources</directory>
       </testResource>
     </testResources>
 
@@ -232,6 +232,15 @@
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>-Werror</arg>
           </compilerArgs>
+        </configuration>
+      </plugin>
+
+      <!-- This POM shares the folder "target" with the server, so `mvn failsafe:integration-test` would run the server's tests twice. -->
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <skip>true</skip>
         </configuration>
       </plugin>
 

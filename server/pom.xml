@@ -18,7 +18,7 @@
   <description>A replicated log you can curl: one primary, any number of secondaries, one ordered list.</description>
 
   <properties>
-    <sources>../src</sources>
+    <source.folder>../src</source.folder>
   </properties>
 
   <dependencyManagement>
@@ -177,7 +177,7 @@
         <version>${maven-war-plugin.version}</version>
         <configuration>
           <!-- Liberty's plugin understands only a relative path here. -->
-          <warSourceDirectory>${sources}/main/webapp</warSourceDirectory>
+          <warSourceDirectory>${source.folder}/main/webapp</warSourceDirectory>
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <!-- A class that was deleted must not live on in the WAR. -->
           <outdatedCheckPath>/</outdatedCheckPath>
@@ -214,7 +214,7 @@
         <artifactId>liberty-maven-plugin</artifactId>
         <configuration>
           <serverName>replicated-log</serverName>
-          <configDirectory>${sources}/main/liberty/config</configDirectory>
+          <configDirectory>${source.folder}/main/liberty/config</configDirectory>
           <skipInstallFeature>true</skipInstallFeature>
           <stripVersion>true</stripVersion>
           <looseApplication>false</looseApplication>
@@ -280,9 +280,9 @@
             <configuration>
               <target>
                 <xslt in="${project.build.directory}/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml"
-                      style="${sources}/main/sbom/features.xsl" force="true">
+                      style="${source.folder}/main/sbom/features.xsl" force="true">
                   <param name="version" expression="${liberty.version}"/>
-                  <param name="config" expression="${project.basedir}/${sources}/main/liberty/config/"/>
+                  <param name="config" expression="${project.basedir}/${source.folder}/main/liberty/config/"/>
                 </xslt>
               </target>
             </configuration>
@@ -322,7 +322,7 @@
               <outputDirectory>${project.build.directory}/liberty/wlp/usr/servers/wiring</outputDirectory>
               <resources>
                 <resource>
-                  <directory>${sources}/test/liberty/wiring</directory>
+                  <directory>${source.folder}/test/liberty/wiring</directory>
                 </resource>
               </resources>
             </configuration>
@@ -422,7 +422,7 @@
                 <configuration>
                   <target>
                     <jar update="true" destfile="${project.build.directory}/${project.build.finalName}.jar">
-                      <zipfileset dir="${sources}/main/runnable" prefix="wlp/usr/servers/replicated-log/configDropins/overrides"/>
+                      <zipfileset dir="${source.folder}/main/runnable" prefix="wlp/usr/servers/replicated-log/configDropins/overrides"/>
                     </jar>
                   </target>
                 </configuration>
@@ -465,7 +465,7 @@
                 </goals>
                 <configuration>
                   <sources>
-                    <source>${sources}/peers/java</source>
+                    <source>${source.folder}/peers/java</source>
                   </sources>
                 </configuration>
               </execution>

@@ -17,7 +17,7 @@
   <description>Appends to a Replicated Log exactly once and in order through any fail-over, follows it and reads it.</description>
 
   <properties>
-    <sources>src</sources>
+    <source.folder>src</source.folder>
     <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
