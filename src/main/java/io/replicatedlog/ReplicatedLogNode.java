@@ -1,6 +1,5 @@
 package io.replicatedlog;
 
-import io.replicatedlog.primary.PrimaryAppends;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.election.MemberReadiness;
@@ -19,6 +18,7 @@ import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.primary.IdempotencyWindow;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PendingReads;
+import io.replicatedlog.primary.PrimaryAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.ReplicationProgress;
@@ -225,7 +225,8 @@ public final class ReplicatedLogNode {
         IdentityStore identity = stores.voted(storage.identity());
 
         ReadableEnd readable = new ReadableEnd(log, storage.committed());
-        readers = new WaitingReaders(bounds.maxReaders(), readable::end, runtime.threads().calls());
+        readers = new WaitingReaders(
+                bounds.maxReaders(), readable::end, runtime.threads().calls());
         streams = new NamedStreams(
                 log,
                 readers,
@@ -238,7 +239,8 @@ public final class ReplicatedLogNode {
         receiver = new Receiver(
                 replica, this::moved, epoch -> leadership().reachability().offersToReplace(epoch), runtime.clock());
 
-        pending = new PendingAppends(new Acknowledgements(List.of()), runtime.threads().answers());
+        pending = new PendingAppends(
+                new Acknowledgements(List.of()), runtime.threads().answers());
         primaryLog = newPrimaryLog();
 
         heartbeats = new Heartbeats(
@@ -260,7 +262,11 @@ public final class ReplicatedLogNode {
                 runtime.threads().calls(),
                 runtime.scheduler());
         ReplacedLogDetector replaced = new ReplacedLogDetector(
-                log, readOnlyMode, primaryLog::isEstablished, () -> replica.status().primaryEnd(), receiver::calls);
+                log,
+                readOnlyMode,
+                primaryLog::isEstablished,
+                () -> replica.status().primaryEnd(),
+                receiver::calls);
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
         Retention.Limits kept = new Retention.Limits(
@@ -282,7 +288,8 @@ public final class ReplicatedLogNode {
                 readOnlyMode,
                 signals -> Storage.inMemory(ALONE_LOG_BYTES, ids.get(), signals),
                 Connections.NONE,
-                new Runtime(new Threads(executor, executor, executor, executor), scheduler, clock, random, ids, 0, 0, 0),
+                new Runtime(
+                        new Threads(executor, executor, executor, executor), scheduler, clock, random, ids, 0, 0, 0),
                 Tracing.none(),
                 new Listener() {});
         node.replication().reset(ids.get(), Members.of(List.of(config.url())));
@@ -358,20 +365,26 @@ public final class ReplicatedLogNode {
         ReplicationProgress.Limits limits = new ReplicationProgress.Limits(
                 bounds.maxBatchEntries(), bounds.maxBatchBytes(), bounds.idleProbeMs(), 3L * config.requestTimeoutMs());
         return new SecondaryReplicator(
-                        member,
-                        peer,
-                        primaryLog,
-                        new ReplicationProgress(limits, new Backoff(bounds.backoffBaseMs(), bounds.backoffCapMs()), runtime.random()),
-                        runtime.maxGatherNs(),
-                        2L * bounds.maxBatchEntries(),
-                        new SecondaryReplicator.Services(
-                                runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answered),
-                        listener.replicationTo(member));
+                member,
+                peer,
+                primaryLog,
+                new ReplicationProgress(
+                        limits, new Backoff(bounds.backoffBaseMs(), bounds.backoffCapMs()), runtime.random()),
+                runtime.maxGatherNs(),
+                2L * bounds.maxBatchEntries(),
+                new SecondaryReplicator.Services(
+                        runtime.threads().replication(), runtime.scheduler(), runtime.clock(), ids, tracing, answered),
+                listener.replicationTo(member));
     }
 
     private GroupCommit newGroupCommit() {
         return new GroupCommit(
-                storage.log(), primaryLog, runtime.threads().disk(), runtime.clock(), runtime.maxGatherNs(), new GroupCommit.Listener() {
+                storage.log(),
+                primaryLog,
+                runtime.threads().disk(),
+                runtime.clock(),
+                runtime.maxGatherNs(),
+                new GroupCommit.Listener() {
                     @Override
                     public void forced(long entries, long nanos) {
                         listener.forced(entries, nanos);
@@ -408,14 +421,19 @@ public final class ReplicatedLogNode {
                         connections::peer,
                         listener),
                 new Leadership.Environment(
-                        runtime.threads().calls(), runtime.scheduler(), runtime.clock(), runtime.random(), runtime.logIds()));
+                        runtime.threads().calls(),
+                        runtime.scheduler(),
+                        runtime.clock(),
+                        runtime.random(),
+                        runtime.logIds()));
     }
 
     /** Takes part in the cluster from now on; called once. */
     public void start() {
         leadership.start();
         leadership.reachability().start();
-        runtime.scheduler().every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
+        runtime.scheduler()
+                .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         retention.ifPresent(trim -> runtime.scheduler()
                 .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
     }
@@ -434,7 +452,8 @@ public final class ReplicatedLogNode {
             throw new AppendRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
         int waitMs = Math.min(timeoutMs.orElse(bounds.maxWaitMs()), bounds.maxWaitMs());
-        AcceptedAppend accepted = primaryLog.appends().append(append, runtime.clock().nowMs() + waitMs);
+        AcceptedAppend accepted =
+                primaryLog.appends().append(append, runtime.clock().nowMs() + waitMs);
         groupCommit.wake();
         replication.wake();
         moved(); // a log in memory needs no force

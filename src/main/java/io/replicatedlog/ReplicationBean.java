@@ -1,8 +1,5 @@
 package io.replicatedlog;
 
-import java.util.concurrent.Executor;
-import jakarta.enterprise.concurrent.ManagedExecutorService;
-
 import io.replicatedlog.election.ElectionMeters;
 import io.replicatedlog.heartbeat.HeartbeatClients;
 import io.replicatedlog.heartbeat.Heartbeats;
@@ -21,6 +18,7 @@ import io.replicatedlog.tracing.Tracing;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.annotation.Resource;
+import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
@@ -28,6 +26,7 @@ import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
 
 /**

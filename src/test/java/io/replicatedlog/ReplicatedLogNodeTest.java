@@ -47,7 +47,14 @@ class ReplicatedLogNodeTest {
             signals -> Storage.inMemory(10_000, ID, signals),
             new SilentNodes(),
             new ReplicatedLogNode.Runtime(
-                    new ReplicatedLogNode.Threads(Runnable::run, Runnable::run, Runnable::run, Runnable::run), time, time, new Random(1), () -> ID, 0, 1, 1),
+                    new ReplicatedLogNode.Threads(Runnable::run, Runnable::run, Runnable::run, Runnable::run),
+                    time,
+                    time,
+                    new Random(1),
+                    () -> ID,
+                    0,
+                    1,
+                    1),
             Tracing.none(),
             new ReplicatedLogNode.Listener() {});
 

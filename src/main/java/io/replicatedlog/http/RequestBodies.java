@@ -1,9 +1,8 @@
 package io.replicatedlog.http;
 
-import io.replicatedlog.runtime.NodeThreads;
-
 import io.replicatedlog.runtime.BodyHeap;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -1,8 +1,8 @@
 package io.replicatedlog.lifecycle;
 
-import io.replicatedlog.ReplicationBean;
 import static jakarta.interceptor.Interceptor.Priority.LIBRARY_BEFORE;
 
+import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.ConfigurationException;

@@ -27,7 +27,15 @@ public final class PrimaryAppends {
     private final IdempotencyWindow window;
     private final KeyReader keys;
 
-    PrimaryAppends(PrimaryLog primary, Log log, PendingAppends pending, Commitment commitment, StreamTails tails, PrimaryLog.Settings settings, Clock clock, Executor background) {
+    PrimaryAppends(
+            PrimaryLog primary,
+            Log log,
+            PendingAppends pending,
+            Commitment commitment,
+            StreamTails tails,
+            PrimaryLog.Settings settings,
+            Clock clock,
+            Executor background) {
         this.primary = primary;
         this.log = log;
         this.pending = pending;

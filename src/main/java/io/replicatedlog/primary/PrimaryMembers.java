@@ -6,8 +6,8 @@ import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 import java.util.concurrent.locks.Lock;
+import java.util.function.UnaryOperator;
 
 /**
  * Changes the members of the primary's epoch.
@@ -23,7 +23,13 @@ public final class PrimaryMembers {
     private final AckRounds rounds;
     private final Lock changing;
 
-    PrimaryMembers(PrimaryLog primary, IdentityStore identity, PendingAppends pending, Commitment commitment, AckRounds rounds, Lock changing) {
+    PrimaryMembers(
+            PrimaryLog primary,
+            IdentityStore identity,
+            PendingAppends pending,
+            Commitment commitment,
+            AckRounds rounds,
+            Lock changing) {
         this.primary = primary;
         this.identity = identity;
         this.pending = pending;

@@ -41,8 +41,8 @@ public final class PrimaryReads {
             if (primary.isClosed() || !primary.isEstablished()) {
                 throw new NotConfirmedException("This node is not the primary");
             }
-            CompletionStage<ReadIndex> index =
-                    reads.await(new ReadIndex(primary.epoch().id(), commitment.offset()), rounds, clock.nowMs() + timeoutMs);
+            CompletionStage<ReadIndex> index = reads.await(
+                    new ReadIndex(primary.epoch().id(), commitment.offset()), rounds, clock.nowMs() + timeoutMs);
             reads.advance(rounds);
             return index;
         }

@@ -33,7 +33,9 @@ public final class CertificateWatch {
 
     /** Negative after the end; NaN until the key store has been read. */
     public double remainingSeconds() {
-        return ends == null ? Double.NaN : Duration.between(clock.get(), ends.earliest()).toSeconds();
+        return ends == null
+                ? Double.NaN
+                : Duration.between(clock.get(), ends.earliest()).toSeconds();
     }
 
     /** Returns whether other nodes that open a new connection refuse this node. */

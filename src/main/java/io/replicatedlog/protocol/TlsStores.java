@@ -1,6 +1,5 @@
 package io.replicatedlog.protocol;
 
-import java.util.stream.Stream;
 import io.replicatedlog.runtime.AccessFiles;
 import io.replicatedlog.runtime.ConfigurationException;
 import io.replicatedlog.runtime.Settings;
@@ -18,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Reads the server's key store and trust store. With a store that it cannot use, the server would run without its port. */
 public final class TlsStores {
@@ -60,7 +60,9 @@ public final class TlsStores {
                 if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
                     store.getKey(alias, password());
                     own.add(end(store.getCertificate(alias)));
-                    Stream.of(store.getCertificateChain(alias)).map(TlsStores::end).forEach(all::add);
+                    Stream.of(store.getCertificateChain(alias))
+                            .map(TlsStores::end)
+                            .forEach(all::add);
                 }
             }
             if (own.isEmpty()) {

@@ -1,10 +1,7 @@
 package io.replicatedlog.runtime;
 
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.SEVERE;
 
@@ -16,8 +13,11 @@ import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.logging.Logger;
 
 /**
@@ -63,11 +63,13 @@ public class NodeThreads implements Executor, Scheduler {
         timer.setRemoveOnCancelPolicy(true);
         timer.prestartCoreThread();
         threads = neverRefusing(executor);
-        answering = new ThreadPoolExecutor(ANSWERING, ANSWERING, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        answering =
+                new ThreadPoolExecutor(ANSWERING, ANSWERING, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
         answering.prestartAllCoreThreads();
         answers = neverRefusing(answering);
         bodies = new ThreadPoolExecutor(0, MAX_SLOW_CLIENTS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
-        readers = new ElasticThreads(2 * Runtime.getRuntime().availableProcessors(), MAX_SLOW_CLIENTS, threadFactory, this);
+        readers = new ElasticThreads(
+                2 * Runtime.getRuntime().availableProcessors(), MAX_SLOW_CLIENTS, threadFactory, this);
     }
 
     @PreDestroy

@@ -1,17 +1,17 @@
 package io.replicatedlog.secondary;
 
-import io.replicatedlog.log.StorageException;
-import io.replicatedlog.log.LogFullException;
-import io.replicatedlog.protocol.MismatchException;
-import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StorageException;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Holdings;
 import io.replicatedlog.protocol.Members;
+import io.replicatedlog.protocol.MismatchException;
+import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.secondary.EpochGuard.Caller;
 import io.replicatedlog.storage.Identity;

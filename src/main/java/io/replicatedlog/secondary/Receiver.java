@@ -1,6 +1,5 @@
 package io.replicatedlog.secondary;
 
-import java.util.function.Supplier;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.log.Entry;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /** Receives the calls of a primary: passes them to the {@link Follower}, counts them, and wakes readers. Thread-safe. */

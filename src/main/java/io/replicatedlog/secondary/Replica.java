@@ -130,7 +130,8 @@ public final class Replica {
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         LogComparison comparison = new LogComparison(log, committed, epochGuard);
         Refill refill = new Refill(log, store, random);
-        this.follower = new Follower(this, log, store, committed, requireResponsive, listener, epochGuard, comparison, matchedLog, refill);
+        this.follower = new Follower(
+                this, log, store, committed, requireResponsive, listener, epochGuard, comparison, matchedLog, refill);
         this.candidateLog = new CandidateLog(log, store, committed, comparison, matchedLog);
         this.peerReads = new PeerReads(log, store, committed, requireResponsive, comparison, epochGuard);
     }

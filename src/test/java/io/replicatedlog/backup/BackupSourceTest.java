@@ -16,7 +16,11 @@ class BackupSourceTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"http://node, 'a\nsecret', TOKEN", "http://name:secret@node, a, URL", "http://name:a secret@node, a, URL"})
+    @CsvSource({
+        "http://node, 'a\nsecret', TOKEN",
+        "http://name:secret@node, a, URL",
+        "http://name:a secret@node, a, URL"
+    })
     void shouldRefuseWithoutRepeatingASecret(String url, String token, String cause) {
         assertThatThrownBy(() -> BackupSource.of(url, token, true))
                 .hasMessageContaining(cause)

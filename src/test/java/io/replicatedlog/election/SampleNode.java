@@ -1,6 +1,5 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.secondary.Receiver;
 import static io.replicatedlog.election.SampleMembers.LOG;
 import static io.replicatedlog.election.SampleMembers.member;
 import static io.replicatedlog.election.SampleMembers.members;
@@ -38,6 +37,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
@@ -336,7 +336,8 @@ final class SampleNode {
     /** A client appends with this write concern. */
     CompletableFuture<Outcome> appends(String message, int w) {
         CompletionStage<Outcome> outcome = primaryLog
-                .appends().append(
+                .appends()
+                .append(
                         new Append("", List.of(message.getBytes(UTF_8)), new WriteQuorum(w), OptionalLong.empty()),
                         Long.MAX_VALUE)
                 .outcome();

@@ -88,7 +88,8 @@ class KeyReaderTest {
 
     /** @return the offset of the entry */
     private long append(String key) {
-        return primary.appends().append(keyed(key, 1, "message"), Long.MAX_VALUE)
+        return primary.appends()
+                .append(keyed(key, 1, "message"), Long.MAX_VALUE)
                 .outcome()
                 .toCompletableFuture()
                 .join()

@@ -93,7 +93,8 @@ abstract class SampleReplication {
     }
 
     CompletableFuture<ReadIndex> read() {
-        CompletableFuture<ReadIndex> read = node.primary.reads().readIndex(LONG_MS).toCompletableFuture();
+        CompletableFuture<ReadIndex> read =
+                node.primary.reads().readIndex(LONG_MS).toCompletableFuture();
         replication.wake();
         executor.run();
         return read;

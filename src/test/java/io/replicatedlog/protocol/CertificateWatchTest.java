@@ -15,7 +15,8 @@ class CertificateWatchTest {
 
     private Instant now;
     private Supplier<Instant> stored = () -> END;
-    private final CertificateWatch watch = new CertificateWatch(() -> new TlsStores.Ends(stored.get(), stored.get()), () -> now);
+    private final CertificateWatch watch =
+            new CertificateWatch(() -> new TlsStores.Ends(stored.get(), stored.get()), () -> now);
 
     @Test
     void shouldWarnDailyFromTwoWeeksBeforeTheEndUntilTheRenewal() {

@@ -1,20 +1,20 @@
 package io.replicatedlog.protocol;
 
-import io.replicatedlog.system.fixture.Pause;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import java.io.InputStreamReader;
-import java.io.BufferedReader;
-import java.io.IOException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.system.fixture.Pause;
+import java.io.BufferedReader;
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -98,12 +98,18 @@ class PeerConnectionIT {
         try (ServerSocket peer = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 PeerConnection connection = new PeerConnection(url(peer), 10_000, OPEN)) {
             for (int dropped : new int[] {0, 1}) { // the first call loads classes, which outlasts the time for repeats
-                CompletableFuture<CompletionStage<ReadIndex>> call = CompletableFuture.supplyAsync(connection::readIndex);
+                CompletableFuture<CompletionStage<ReadIndex>> call =
+                        CompletableFuture.supplyAsync(connection::readIndex);
                 for (int i = 0; i < dropped; i++) {
                     accept(peer).close();
                 }
                 answer(peer, 0);
-                assertEquals(7, call.get(10, TimeUnit.SECONDS).toCompletableFuture().join().offset());
+                assertEquals(
+                        7,
+                        call.get(10, TimeUnit.SECONDS)
+                                .toCompletableFuture()
+                                .join()
+                                .offset());
             }
 
             // The same failure ends a call without the annotation.
@@ -124,7 +130,8 @@ class PeerConnectionIT {
 
             assertInstanceOf(
                     org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException.class,
-                    assertThrows(ExecutionException.class, () -> call.get(10, TimeUnit.SECONDS)).getCause());
+                    assertThrows(ExecutionException.class, () -> call.get(10, TimeUnit.SECONDS))
+                            .getCause());
         }
     }
 
@@ -144,7 +151,8 @@ class PeerConnectionIT {
             Pause.ofMs(delayMs);
             called.getOutputStream()
                     .write(("HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nConnection: close\r\nContent-Length: "
-                            + body.length() + "\r\n\r\n" + body).getBytes(US_ASCII));
+                                    + body.length() + "\r\n\r\n" + body)
+                            .getBytes(US_ASCII));
         }
     }
 

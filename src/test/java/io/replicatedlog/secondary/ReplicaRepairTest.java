@@ -74,11 +74,12 @@ class ReplicaRepairTest extends ReplicaFixture {
         }
 
         private void receive(int first, int committed, Records records) {
-            replica.follower().receive(batch(FIRST, Math.min(1, first), records)
-                    .committed(committed)
-                    .end(ENTRIES)
-                    .members(members(id))
-                    .build());
+            replica.follower()
+                    .receive(batch(FIRST, Math.min(1, first), records)
+                            .committed(committed)
+                            .end(ENTRIES)
+                            .members(members(id))
+                            .build());
         }
 
         private void start() throws IOException {

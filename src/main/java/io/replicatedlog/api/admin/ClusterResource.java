@@ -1,7 +1,7 @@
 package io.replicatedlog.api.admin;
 
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.Roles;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.RequestBodies;
 import jakarta.annotation.security.RolesAllowed;

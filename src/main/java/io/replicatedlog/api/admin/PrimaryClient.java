@@ -68,6 +68,8 @@ class PrimaryClient {
 
     /** Forwards a command to the given node. */
     CompletionStage<Response> sendTo(Member node, Request request, String method, String path, byte[] body) {
-        return forwarder.send(node.url(), method, path, request.headers(), body).handle((answer, failure) -> Forwarder.response("The primary " + node, answer, failure));
+        return forwarder
+                .send(node.url(), method, path, request.headers(), body)
+                .handle((answer, failure) -> Forwarder.response("The primary " + node, answer, failure));
     }
 }

@@ -1,7 +1,7 @@
 package io.replicatedlog.api.admin;
 
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;

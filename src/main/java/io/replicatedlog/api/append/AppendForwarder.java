@@ -1,12 +1,11 @@
 package io.replicatedlog.api.append;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import java.util.Set;
-import io.replicatedlog.api.Forwarder;
 import static io.replicatedlog.primary.ReplicationMeters.described;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicationBean;
+import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.api.append.ForwardBatcher.Kind;
 import io.replicatedlog.election.Leadership;
@@ -32,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;

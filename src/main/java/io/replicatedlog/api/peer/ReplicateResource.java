@@ -1,7 +1,7 @@
 package io.replicatedlog.api.peer;
 
-import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.FromNodes;
+import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.http.BadRequestProblem;

@@ -1,6 +1,5 @@
 package io.replicatedlog.system.promises;
 
-import java.io.UncheckedIOException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +7,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
+import java.io.UncheckedIOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -252,7 +252,8 @@ class FailoverIT {
 
     private static List<String> awaitSameLogs() {
         return await("all logs are the same")
-                .ignoreException(UncheckedIOException.class) // a read breaks off while a former primary truncates its log
+                .ignoreException(
+                        UncheckedIOException.class) // a read breaks off while a former primary truncates its log
                 .atMost(SOON)
                 .until(
                         () -> cluster.nodes().stream()

@@ -1,13 +1,9 @@
 package io.replicatedlog.system.promises;
 
-import io.replicatedlog.system.fixture.Command;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Order;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -20,9 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /** The answers that clients get when their node stops, as in every rolling update. */
@@ -85,15 +85,18 @@ class StoppedNodeIT {
             LogClient client = new LogClient(node.url(), LIMIT);
             int before = cluster.primary().client().cluster().getInt("waitingAppends");
             List<CompletableFuture<Answer>> readers = Stream.of("entries", "streams/quiet")
-                    .map(path -> client.sendAsync(client.request("/api/v1/" + path + "?from=1000000&waitMs=60000").build()))
+                    .map(path -> client.sendAsync(client.request("/api/v1/" + path + "?from=1000000&waitMs=60000")
+                            .build()))
                     .toList();
             CompletableFuture<Answer> append = client.appendAsync("waits", 3);
             await().until(() -> cluster.primary().client().cluster().getInt("waitingAppends") > before);
-            await().until(() -> client.get("/metrics").body().matches("(?s).*\nreplicatedlog_waiting_readers\\S* 2.0\n.*"));
+            await().until(() ->
+                    client.get("/metrics").body().matches("(?s).*\nreplicatedlog_waiting_readers\\S* 2.0\n.*"));
 
             Command.run("kill", String.valueOf(node.pid()));
 
-            assertThat(CompletableFuture.allOf(readers.get(0), readers.get(1), append)).succeedsWithin(Duration.ofSeconds(2));
+            assertThat(CompletableFuture.allOf(readers.get(0), readers.get(1), append))
+                    .succeedsWithin(Duration.ofSeconds(2));
             assertThat(readers).extracting(reader -> reader.join().status()).containsOnly(200);
             assertThat(append.join().problem()).isEqualTo("outcome-unknown");
             node.stop();
