@@ -65,10 +65,7 @@ public class UnreadParameters implements ContainerRequestFilter {
         if (method.getDeclaringClass().isAnnotationPresent(FromNodes.class)) {
             return;
         }
-        Set<String> known = new TreeSet<>(read.computeIfAbsent(method, UnreadParameters::parameters));
-        if (request.getProperty(Reads.OF_BODY) instanceof Reads body) {
-            known.addAll(List.of(body.query()));
-        }
+        Set<String> known = known(method, request);
         given.forEach((name, values) -> {
             if (!known.contains(name) && !name.equals(CACHE_BUSTER)) {
                 throw BadRequestProblem.unread(
@@ -82,6 +79,16 @@ public class UnreadParameters implements ContainerRequestFilter {
                         "\"" + name + "\" is given " + values.size() + " times; send one value");
             }
         });
+    }
+
+    /** The parameters of a resource method, and those of the format of the request's body. */
+    private Set<String> known(Method method, ContainerRequestContext request) {
+        Set<String> known = read.computeIfAbsent(method, UnreadParameters::parameters);
+        if (request.getProperty(Reads.OF_BODY) instanceof Reads body) {
+            known = new TreeSet<>(known);
+            known.addAll(List.of(body.query()));
+        }
+        return known;
     }
 
     private void requireChecked(String condition) {

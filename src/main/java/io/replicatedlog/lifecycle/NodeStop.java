@@ -1,5 +1,6 @@
 package io.replicatedlog.lifecycle;
 
+import io.replicatedlog.protocol.Failure;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicatedLogNode;
@@ -49,7 +50,11 @@ public class NodeStop {
     private final Thread hook = new Thread(this::stopWithProcess, "stop-node");
 
     void register() {
-        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+        } catch (IllegalStateException processEnds) {
+            hook.start();
+        }
     }
 
     /** In development mode, the application stops while the process continues. */
@@ -77,10 +82,13 @@ public class NodeStop {
         node.releaseReaders();
         CompletableFuture<Boolean> transfer = transferLeadership();
 
-        forwarder.stop(LAST_ANSWERS_MS);
-        hasEnded(transfer, startMs + LAST_ANSWERS_MS);
-        int waiting = node.primaryLog().close();
-        System.out.println("Stopping; " + waiting + " waiting appends answered with outcome-unknown");
+        try {
+            forwarder.stop(LAST_ANSWERS_MS);
+            hasEnded(transfer, startMs + LAST_ANSWERS_MS);
+        } finally {
+            int waiting = node.primaryLog().close();
+            System.out.println("Stopping; " + waiting + " waiting appends answered with outcome-unknown");
+        }
 
         if (!hasEnded(transfer, startMs + TRANSFER_MS) || !transfer.join()) {
             System.out.println("Leadership transfer failed; the other nodes will elect a primary");
@@ -90,8 +98,7 @@ public class NodeStop {
     /** The server's threads start no tasks by now. */
     private CompletableFuture<Boolean> transferLeadership() {
         return config.failover() == NodeConfig.Failover.AUTOMATIC
-                ? node.leadership()
-                        .transferLeadershipOnStop(threads.answers(), threads.answers())
+                ? Failure.staged(() -> node.leadership().transferLeadershipOnStop(threads.answers(), threads.answers()))
                         .toCompletableFuture()
                 : CompletableFuture.completedFuture(true);
     }

@@ -219,16 +219,23 @@ public final class PendingAppends {
     }
 
     /**
-     * Removes every waiter and forgets all acknowledgements.
+     * Removes every waiter and forgets all acknowledgements, as {@link #failWaiters}.
+     */
+    public synchronized Runnable fail(RuntimeException failure) {
+        held.clear();
+        return failWaiters(failure);
+    }
+
+    /**
+     * Removes every waiter.
      *
      * @return completes the waiters with this failure. The caller runs it without holding a lock, and not on the
      *     executor, which may be closing
      */
-    public synchronized Runnable fail(RuntimeException failure) {
+    synchronized Runnable failWaiters(RuntimeException failure) {
         List<Waiter> failed = List.copyOf(deadlines.values());
         deadlines.clear();
         waiting.forEach(TreeMap::clear);
-        held.clear();
         return () -> failed.forEach(waiter -> waiter.completeExceptionally(failure));
     }
 

@@ -286,16 +286,16 @@ public final class PrimaryLog {
         current = null;
         commitment.end();
         appends.end();
-        return fail(new AppendInDoubtException(why), new NotConfirmedException("This node is no longer the primary"));
+        return withReads(pending.fail(new AppendInDoubtException(why)), "This node is no longer the primary");
     }
 
     private boolean isCurrent(Epoch epoch) {
         return current != null && current.id().equals(epoch);
     }
 
-    private Runnable fail(AppendInDoubtException inDoubt, NotConfirmedException unconfirmed) {
-        Runnable waiters = pending.fail(inDoubt);
-        Runnable readers = reads.fail(unconfirmed);
+    /** Fails the linearizable reads too, once the result is run. */
+    private Runnable withReads(Runnable waiters, String why) {
+        Runnable readers = reads.fail(new NotConfirmedException(why));
         return () -> {
             waiters.run();
             readers.run();
@@ -447,7 +447,8 @@ public final class PrimaryLog {
     }
 
     /**
-     * Refuses all further appends. Every waiter receives the outcome "unknown".
+     * Refuses all further appends. Every waiter receives the outcome "unknown". The acknowledgements stay, because a
+     * transfer of leadership may still need them.
      *
      * @return how many appends were waiting
      */
@@ -457,9 +458,7 @@ public final class PrimaryLog {
         synchronized (this) {
             closed = true;
             waiting = pending.size();
-            answers = fail(
-                    new AppendInDoubtException("The node stopped while this append waited"),
-                    new NotConfirmedException("The node is stopping"));
+            answers = withReads(pending.failWaiters(new AppendInDoubtException("The node stopped while this append waited")), "The node is stopping");
         }
         answers.run();
         return waiting;

@@ -35,6 +35,10 @@ public interface EntrySource {
     /** Waits in {@link WaitingReaders} until there is an entry at or after an offset. */
     CompletableFuture<Void> await(long from);
 
-    /** Returns whether this source omits entries of the log. Such a source must show only committed ones. */
+    /**
+     * Returns whether this source omits entries of the log. Such a source must show only committed ones. Its answers
+     * have the form of a stream's: pages are read into memory, {@code from=last} is allowed, and the end in the headers
+     * is that of the answer.
+     */
     boolean hasGaps();
 }

@@ -65,7 +65,12 @@ public class NodeThreads implements Executor, Scheduler {
         threads = neverRefusing(executor);
         answering =
                 new ThreadPoolExecutor(ANSWERING, ANSWERING, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
-        answering.prestartAllCoreThreads();
+        answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
+        try {
+            answering.prestartAllCoreThreads();
+        } catch (OutOfMemoryError e) {
+            LOG.log(FINE, "The system has no free threads; later tasks start the missing ones", e);
+        }
         answers = neverRefusing(answering);
         bodies = new ThreadPoolExecutor(0, MAX_SLOW_CLIENTS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
         readers = new ElasticThreads(

@@ -99,6 +99,16 @@ class PrimaryLogTest {
     }
 
     @Test
+    void shouldKeepAcknowledgementsForATransferOfLeadershipOnceClosed() {
+        node.append("held", 2);
+        node.acknowledge(1, FIRST, 1);
+
+        primary.close();
+
+        assertThat(primary.held(SampleNodes.secondary(1))).isEqualTo(1);
+    }
+
+    @Test
     void shouldNotWaitForAnEntryThatDidNotFit() {
         assertThatThrownBy(() -> node.append("x".repeat(10_000), 2)).isInstanceOf(LogFullException.class);
 

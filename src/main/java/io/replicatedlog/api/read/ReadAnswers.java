@@ -84,6 +84,7 @@ class ReadAnswers {
             CompletionStage<Void> ready,
             Supplier<CompletionStage<Response>> answer) {
         Transfer transfer = Transfer.of(request);
+        // The chain is complete before it begins, so that no step runs on the thread of the request.
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletionStage<?> written = begun.thenCompose(now -> ready)
                 .thenCompose(now -> answer.get())
