@@ -1,5 +1,6 @@
 package io.replicatedlog.system.promises;
 
+import io.replicatedlog.system.fixture.Metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -83,15 +84,14 @@ class StoppedNodeIT {
         cluster.secondary(2).kill();
         for (LibertyNode node : List.of(secondary, cluster.primary())) {
             LogClient client = new LogClient(node.url(), LIMIT);
-            int before = cluster.primary().client().cluster().getInt("waitingAppends");
-            List<CompletableFuture<Answer>> readers = Stream.of("entries", "streams/quiet")
-                    .map(path -> client.sendAsync(client.request("/api/v1/" + path + "?from=1000000&waitMs=60000")
-                            .build()))
-                    .toList();
+            long end = cluster.primary().client().end();
             CompletableFuture<Answer> append = client.appendAsync("waits", 3);
-            await().until(() -> cluster.primary().client().cluster().getInt("waitingAppends") > before);
-            await().until(() ->
-                    client.get("/metrics").body().matches("(?s).*\nreplicatedlog_waiting_readers\\S* 2.0\n.*"));
+            await().until(() -> client.cluster().getInt("committed") > end);
+            List<CompletableFuture<Answer>> readers = Stream.of("entries", "streams/quiet")
+                    .map(path -> client.request("/api/v1/" + path + "?from=end&waitMs=60000"))
+                    .map(request -> client.sendAsync(request.build()))
+                    .toList();
+            await().until(() -> Metrics.of(client).value("replicatedlog_waiting_readers") == 2);
 
             Command.run("kill", String.valueOf(node.pid()));
 
