@@ -63,6 +63,7 @@ class UnreachablePrimaryIT {
                         "{\"node\":\"" + link(automatic.url()).url() + "\"}");
         assertThat(promoted.status()).as(promoted.body()).isEqualTo(200);
         link(manual.url()).hold(false);
+        await().atMost(SOON).until(() -> !manual.leads());
         cluster.awaitAllCaughtUp();
 
         link(automatic.url()).hold(true);
