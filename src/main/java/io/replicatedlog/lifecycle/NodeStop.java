@@ -1,11 +1,11 @@
 package io.replicatedlog.lifecycle;
 
-import io.replicatedlog.protocol.Failure;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.append.AppendForwarder;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;

@@ -458,7 +458,9 @@ public final class PrimaryLog {
         synchronized (this) {
             closed = true;
             waiting = pending.size();
-            answers = withReads(pending.failWaiters(new AppendInDoubtException("The node stopped while this append waited")), "The node is stopping");
+            answers = withReads(
+                    pending.failWaiters(new AppendInDoubtException("The node stopped while this append waited")),
+                    "The node is stopping");
         }
         answers.run();
         return waiting;

@@ -16,7 +16,7 @@ final class FirstFailure {
     /**
      * Runs the simulation with one seed after the other.
      *
-     * @param mutant the directory of its classes; an empty one for the product without changes
+     * @param mutant the directory of its classes
      * @return the first seed that fails; -1 if there is none
      */
     static long search(Path mutant, Kind kind, int firstSeed, int seeds) throws IOException {

@@ -1,12 +1,14 @@
 package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -14,7 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation finds the fault of each {@link Mutant}. */
@@ -22,9 +23,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class MutantTest {
 
     private static final int SEEDS = 10_000;
-
-    /** Enough to show that the mutants cause the failures; {@link SimulationTest} runs many more. */
-    private static final int SEEDS_WITHOUT_MUTANT = 10;
 
     /** The classes of the mutant. */
     @TempDir
@@ -49,14 +47,10 @@ class MutantTest {
         long seed = FirstFailure.search(classes, mutant.kind(), mutant.firstSeed(), SEEDS);
 
         assertThat(seed).as("the seed that catches it").isNotNegative();
+        assertThatNoException()
+                .as("seed %d without the mutant", seed)
+                .isThrownBy(() -> Simulation.run(mutant.kind(), new Random(seed)));
         System.out.println("Mutant \"" + mutant + "\" is caught by seed " + seed);
-    }
-
-    @Tag("exhaustive")
-    @ParameterizedTest
-    @EnumSource
-    void shouldFindNoFailureWithoutAMutant(Kind kind) throws Exception {
-        assertThat(FirstFailure.search(classes, kind, 0, SEEDS_WITHOUT_MUTANT)).isEqualTo(-1);
     }
 
     private void compile(Mutant mutant) throws IOException {

@@ -33,6 +33,14 @@ final class Recovery {
             node.startIfDown();
         });
         run.time.runFor(phaseMs);
+        if (requirePrimary()
+                .process()
+                .primaryLog()
+                .members()
+                .filter(list -> !list.learners().isEmpty())
+                .isPresent()) {
+            run.time.runFor(phaseMs); // a single member may have written more than learners copy in one phase
+        }
         checkNodes();
         if (run.kind == Kind.ONE_WAY) {
             new OneWayPartitions(cluster, run).check();
@@ -65,7 +73,8 @@ final class Recovery {
                 .as("the reason why the primary is read-only")
                 .isEmpty();
         assertThat(primary.process().primaryLog().members().orElseThrow().learners())
-                .as("learners")
+                .as(() -> "learners, of "
+                        + cluster.nodes.stream().map(Node::describe).toList())
                 .isEmpty();
         assertThat(primary.committed())
                 .as("the committed offset")

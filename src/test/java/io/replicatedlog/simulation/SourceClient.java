@@ -37,6 +37,9 @@ final class SourceClient {
     private int process;
     private boolean isConnected;
 
+    /** Counts the connections: a step of an earlier one must not run beside those of the present one. */
+    private int connection;
+
     SourceClient(boolean follows, Cluster cluster, Run run) {
         this.cluster = cluster;
         this.run = run;
@@ -51,6 +54,7 @@ final class SourceClient {
             node = cluster.primary().filter(any -> run.random.nextBoolean()).orElseGet(cluster::randomNode);
             process = node.machine.incarnation();
             isConnected = node.isUp();
+            connection++;
             invariants.connected(node);
             later(follows ? () -> follow(node.process().follow(source(), invariants.next())) : this::read);
         }
@@ -139,12 +143,13 @@ final class SourceClient {
     private void later(Runnable step) {
         Node asked = node;
         int connected = process;
+        int present = connection;
         boolean isSlow = !run.isHealed() && run.random.nextInt(30) == 0;
         run.time.after(
                 run.random.nextInt(isSlow ? 2_000 : 100),
                 () -> asked.machine.execute(connected, () -> {
                     try {
-                        if (isConnected() && node == asked) {
+                        if (isConnected() && connection == present) {
                             step.run();
                         }
                     } catch (RuntimeException e) {

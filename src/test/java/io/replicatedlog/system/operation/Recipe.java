@@ -38,7 +38,8 @@ record Recipe(String script, String output) {
      */
     void cook(ProcessBuilder bash) throws IOException, InterruptedException {
         bash.command("bash", "-euo", "pipefail", "-c", script);
-        assertThat(output(bash)).as(script).matches(pattern(output));
+        // On a slow machine, ./cluster says what it waits for.
+        assertThat(output(bash).replaceAll("(?m)^Waiting: .*\n", "")).as(script).matches(pattern(output));
     }
 
     /** Runs a program that must succeed, and returns its output. */

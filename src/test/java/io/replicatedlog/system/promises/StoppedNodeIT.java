@@ -1,6 +1,5 @@
 package io.replicatedlog.system.promises;
 
-import io.replicatedlog.system.fixture.Metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +8,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.Metrics;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
