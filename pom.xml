@@ -29,6 +29,7 @@
     <jakartaee.version>11.0.0</jakartaee.version>
     <microprofile-metrics.version>5.1.1</microprofile-metrics.version>
     <microprofile.version>7.1</microprofile.version>
+    <rocksdb.version>11.8.1</rocksdb.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>

@@ -66,6 +66,12 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
+    <!-- Stores the index of streams. The WAR has it as an overlay. -->
+    <dependency>
+      <groupId>org.rocksdb</groupId>
+      <artifactId>rocksdbjni</artifactId>
+      <version>${rocksdb.version}</version>
+    </dependency>
     <!-- Draws the console's charts: served by this node, from META-INF/resources/webjars. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -181,6 +187,23 @@
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <!-- A class that was deleted must not live on in the WAR. -->
           <outdatedCheckPath>/</outdatedCheckPath>
+          <!-- RocksDB's jar has 92 MB of native libraries. These are for x86-64 and Arm: Linux, macOS and Windows. -->
+          <packagingExcludes>WEB-INF/lib/rocksdbjni-*.jar</packagingExcludes>
+          <overlays>
+            <overlay>
+              <groupId>org.rocksdb</groupId>
+              <artifactId>rocksdbjni</artifactId>
+              <type>jar</type>
+              <targetPath>WEB-INF/classes</targetPath>
+              <includes>
+                <include>org/**</include>
+                <include>librocksdbjni-linux64*</include>
+                <include>librocksdbjni-linux-aarch64*</include>
+                <include>librocksdbjni-osx-*</include>
+                <include>librocksdbjni-win64*</include>
+              </includes>
+            </overlay>
+          </overlays>
         </configuration>
       </plugin>
 

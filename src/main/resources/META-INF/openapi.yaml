@@ -34,6 +34,7 @@ paths:
         - $ref: "#/components/parameters/redirect"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Idempotency-Since"
+        - $ref: "#/components/parameters/Log-Id"
         - name: If-Match
           in: header
           description: >-
@@ -92,9 +93,13 @@ paths:
       parameters:
         - $ref: "#/components/parameters/messagesFrom"
         - $ref: "#/components/parameters/messagesLimit"
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The messages, streamed
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Messages" }
@@ -106,6 +111,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -115,18 +121,23 @@ paths:
       parameters:
         - $ref: "#/components/parameters/messagesFrom"
         - $ref: "#/components/parameters/messagesLimit"
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The end offset of this node's log
           headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
 
   /api/v1/entries:
     get:
@@ -144,10 +155,14 @@ paths:
         - $ref: "#/components/parameters/waitMs"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
+        - $ref: "#/components/parameters/prefix"
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The entries
           headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
           content:
@@ -211,6 +226,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
@@ -223,16 +239,21 @@ paths:
         - $ref: "#/components/parameters/entriesLimit"
         - $ref: "#/components/parameters/entriesLevel"
         - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/prefix"
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The end offset at that level
           headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
@@ -250,9 +271,13 @@ paths:
           description: The entry's offset
           schema: { type: integer, format: int64, minimum: 0 }
           example: 17
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The entry
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Entry" }
@@ -260,6 +285,7 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "404": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
@@ -283,9 +309,13 @@ paths:
           in: query
           description: The most streams to return, from 1 to 10,000
           schema: { type: integer, format: int32, minimum: 1, default: 1000 }
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The streams
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Streams" }
@@ -295,6 +325,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
@@ -311,6 +342,7 @@ paths:
         - $ref: "#/components/parameters/redirect"
         - $ref: "#/components/parameters/Idempotency-Key"
         - $ref: "#/components/parameters/Idempotency-Since"
+        - $ref: "#/components/parameters/Log-Id"
         - name: If-Match
           in: header
           description: >-
@@ -375,10 +407,14 @@ paths:
         - $ref: "#/components/parameters/waitMs"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The entries
           headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Trimmed: { $ref: "#/components/headers/trimmed" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
@@ -413,6 +449,7 @@ paths:
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
@@ -429,16 +466,20 @@ paths:
           schema: { type: integer, format: int32, minimum: 1 }
         - $ref: "#/components/parameters/streamLevel"
         - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The ETag has the offset for If-Match
           headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "410": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
         "500": { $ref: "#/components/responses/problem" }
@@ -643,10 +684,13 @@ paths:
             linearizable: a majority confirms that the backup has all entries that were committed when the request came in (else
             503); committed: the entries that this node knows to be committed, for a node without a majority
           schema: { type: string, enum: [linearizable, committed], default: linearizable }
+        - $ref: "#/components/parameters/Log-Id"
+        - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: A part of a backup
           headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
@@ -870,6 +914,23 @@ components:
         the key may have been forgotten since, nothing is stored (409)
       schema: { type: integer, format: int64, minimum: 0 }
       example: 17
+    Log-Id:
+      name: Log-Id
+      in: header
+      description: The Log-Id of an earlier answer. If the log was restored or replaced since, the request is refused (409)
+      schema: { type: string, format: uuid }
+    logId:
+      name: logId
+      in: query
+      description: The same as Log-Id, for libraries that cannot send headers
+      schema: { type: string, format: uuid }
+    prefix:
+      name: prefix
+      in: query
+      description: >-
+        Only the committed entries of all streams whose names start with this text. The answer has the form of a stream's,
+        and a page can be empty before the end
+      schema: { type: string }
     messagesFrom:
       name: from
       in: query
@@ -927,7 +988,7 @@ components:
     streamFrom:
       name: from
       in: query
-      description: "The first offset, by default the start of the log; last: only the newest entry, or events from it on; end: entries from now on"
+      description: "The first offset, by default that of the first entry that is not trimmed; last: only the newest entry, or events from it on; end: entries from now on"
       schema: { type: string }
       example: "17"
     streamLevel:
@@ -937,6 +998,12 @@ components:
       schema: { type: string, enum: [committed, linearizable], default: committed }
 
   headers:
+    logId:
+      description: The id of the log, which changes with a restore; absent while the node does not know it
+      schema: { type: string, format: uuid }
+    trimmed:
+      description: Present if a read without from lacks the first entries of the stream, or may lack them
+      schema: { type: boolean }
     start:
       description: The start offset of this node's log
       schema: { type: integer, format: int64 }
@@ -953,6 +1020,8 @@ components:
   responses:
     appended:
       description: w nodes hold the messages
+      headers:
+        Log-Id: { $ref: "#/components/headers/logId" }
       content:
         application/json:
           schema: { $ref: "#/components/schemas/AppendAnswer" }
@@ -967,6 +1036,7 @@ components:
         them again
       headers:
         Location: { $ref: "#/components/headers/appended" }
+        Log-Id: { $ref: "#/components/headers/logId" }
       content:
         application/json:
           schema: { $ref: "#/components/schemas/AppendAnswer" }
@@ -1208,10 +1278,13 @@ components:
           format: int64
           description: A majority has stored everything below this offset, as far as this node knows
           examples: [5130]
+        trimmed:
+          type: boolean
+          description: True if a read without from lacks the first entries of the stream, or may lack them; absent otherwise
 
     Entries:
       type: object
-      required: [entries, next, start, end, committed]
+      required: [entries, next, start, committed]
       properties:
         entries:
           type: array
@@ -1229,7 +1302,7 @@ components:
         end:
           type: integer
           format: int64
-          description: The end offset at the requested level
+          description: The end offset at the requested level; absent with prefix
           examples: [18]
         committed:
           type: integer
@@ -1643,6 +1716,10 @@ components:
         offersToLead:
           type: boolean
           description: True while this node cannot call the primary, but can call a majority; absent otherwise
+        recordVersion:
+          type: integer
+          format: int32
+          description: The highest version of records that this node agrees to; absent for 1
 
     Question:
       type: object
@@ -1841,6 +1918,7 @@ components:
             - urn:replicated-log:problem:beyond-committed
             - urn:replicated-log:problem:key-forgotten
             - urn:replicated-log:problem:too-many-streams
+            - urn:replicated-log:problem:log-replaced
             - urn:replicated-log:problem:trimmed
             - urn:replicated-log:problem:end-moved
             - urn:replicated-log:problem:too-large
@@ -1872,3 +1950,9 @@ components:
           description: >-
             What became of the messages of this request. no: nothing was stored, it is safe to repeat; yes: they are in
             the log; unknown: they may be in the log
+        stream:
+          type: string
+          description: With end-moved, the stream whose condition does not hold
+        logId:
+          type: string
+          description: With log-replaced, the id of the present log

@@ -1,2 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<beans xmlns="https://jakarta.ee/xml/ns/jakartaee" version="4.1" bean-discovery-mode="annotated"/>
+<beans xmlns="https://jakarta.ee/xml/ns/jakartaee" version="4.1" bean-discovery-mode="annotated">
+  <scan>
+    <exclude name="org.rocksdb.**"/>
+  </scan>
+</beans>

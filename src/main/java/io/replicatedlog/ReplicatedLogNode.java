@@ -50,7 +50,10 @@ import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
+import io.replicatedlog.streams.IndexLimits;
+import io.replicatedlog.streams.MemoryStore;
 import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.tracing.Tracing;
 import java.util.List;
 import java.util.Optional;
@@ -142,6 +145,15 @@ public final class ReplicatedLogNode {
         /** Opens the log and the identity, once; they are closed by the caller of the node's constructor. */
         Storage open(Storage.Signals signals);
 
+        /** The store for the index of streams; called once, after {@link #open}. The node closes it. */
+        default SortedStore streamIndex() {
+            return new MemoryStore();
+        }
+
+        default IndexLimits indexLimits() {
+            return IndexLimits.DEFAULT;
+        }
+
         /** The log as the secondary side writes it. */
         default Log received(Log log) {
             return log;
@@ -227,17 +239,15 @@ public final class ReplicatedLogNode {
         ReadableEnd readable = new ReadableEnd(log, storage.committed());
         readers = new WaitingReaders(
                 bounds.maxReaders(), readable::end, runtime.threads().calls());
-        streams = new NamedStreams(
-                log,
-                readers,
-                () -> storage.identity().load().currentEpoch().map(Epoch::logId),
-                storage.disk(),
-                bounds.maxStreams(),
-                runtime.threads().disk());
+        streams = newStreams(stores);
 
         replica = newReplica(stores.received(log), identity);
         receiver = new Receiver(
-                replica, this::moved, epoch -> leadership().reachability().offersToReplace(epoch), runtime.clock());
+                replica,
+                this::moved,
+                epoch -> leadership().reachability().offersToReplace(epoch),
+                config.recordVersion(),
+                runtime.clock());
 
         pending = new PendingAppends(
                 new Acknowledgements(List.of()), runtime.threads().answers());
@@ -296,6 +306,20 @@ public final class ReplicatedLogNode {
         return node;
     }
 
+    private NamedStreams newStreams(Stores stores) {
+        IdentityStore identity = storage.identity();
+        return new NamedStreams(
+                new NamedStreams.Source(
+                        storage.log(),
+                        readers,
+                        () -> identity.load().currentEpoch().map(Epoch::logId),
+                        () -> identity.load().recordVersion() > 1),
+                stores.streamIndex(),
+                stores.indexLimits(),
+                runtime.clock(),
+                runtime.threads().disk());
+    }
+
     private Replica newReplica(Log received, IdentityStore identity) {
         return new Replica(
                 received,
@@ -339,7 +363,8 @@ public final class ReplicatedLogNode {
                         config.url(),
                         bounds.maxWaitingAppends(),
                         new IdempotencyWindow.Limits(bounds.idempotencyEntries(), bounds.idempotencyMs()),
-                        bounds.maxStreams()),
+                        bounds.maxStreams(),
+                        config.recordVersion()),
                 runtime.clock(),
                 runtime.threads().disk());
     }
@@ -511,8 +536,9 @@ public final class ReplicatedLogNode {
     public int stop() {
         replication.stop();
         readers.close();
+        int waiting = primaryLog.close();
         streams.close();
-        return primaryLog.close();
+        return waiting;
     }
 
     /** The log, the identity and the committed offset, as they are stored. */

@@ -14,6 +14,10 @@ import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.storage.DataDirectory;
+import io.replicatedlog.storage.Storage;
+import io.replicatedlog.streams.MemoryStore;
+import io.replicatedlog.streams.RocksStore;
+import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -88,7 +92,7 @@ public class ReplicationBean {
                 config,
                 liveness,
                 readOnlyMode,
-                directory::open,
+                stores(),
                 connections(),
                 new ReplicatedLogNode.Runtime(
                         new ReplicatedLogNode.Threads(this::replicate, threads, threads, threads.answers()),
@@ -106,6 +110,23 @@ public class ReplicationBean {
     /** Submits the next call to one secondary. Each secondary has at most one task, so a slow one delays no other. */
     private void replicate(Runnable call) {
         replicators.execute(call);
+    }
+
+    private ReplicatedLogNode.Stores stores() {
+        return new ReplicatedLogNode.Stores() {
+            @Override
+            public Storage open(Storage.Signals signals) {
+                return directory.open(signals);
+            }
+
+            @Override
+            public SortedStore streamIndex() {
+                return config.storage()
+                        .directory()
+                        .<SortedStore>map(RocksStore::new)
+                        .orElseGet(MemoryStore::new);
+            }
+        };
     }
 
     private ReplicatedLogNode.Connections connections() {

@@ -44,7 +44,8 @@ public class Forwarder {
             HttpHeaders.LOCATION,
             HttpHeaders.RETRY_AFTER,
             HttpHeaders.WWW_AUTHENTICATE,
-            HttpHeaders.ETAG);
+            HttpHeaders.ETAG,
+            LogIds.HEADER);
 
     @Inject
     private NodeConfig config;

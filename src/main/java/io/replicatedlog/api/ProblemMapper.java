@@ -20,7 +20,9 @@ import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.WireJson;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.TooManyReadersException;
+import io.replicatedlog.streams.IndexBehindException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.container.ResourceInfo;
 import jakarta.ws.rs.core.Context;
@@ -62,7 +64,13 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             on(
                     StreamMovedException.class,
                     moved -> Problem.of(ProblemType.END_MOVED, moved.getMessage())
-                            .with("end", moved.next())),
+                            .with("end", moved.next())
+                            .with("stream", moved.stream())),
+            on(
+                    OtherLogException.class,
+                    other -> Problem.of(ProblemType.LOG_REPLACED, other.getMessage())
+                            .with("logId", other.present().toString())),
+            on(IndexBehindException.class, behind -> Problem.of(ProblemType.NOT_READY, behind.getMessage())),
             on(NotCommittedException.class, beyond -> Problem.of(ProblemType.BEYOND_COMMITTED, beyond.getMessage())),
             on(
                     TrimmedException.class,

@@ -17,4 +17,14 @@ public final class StreamNames {
         }
         return name;
     }
+
+    /** @throws BadRequestProblem if no name can start with this text */
+    public static String requirePrefix(String prefix) {
+        if (!StreamName.isValid(prefix) && !prefix.matches("\\.{0,2}")) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_STREAM,
+                    "A prefix is the beginning of names, without *, such as order-; a name has " + StreamName.ALLOWED);
+        }
+        return prefix;
+    }
 }

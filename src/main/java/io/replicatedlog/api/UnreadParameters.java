@@ -113,11 +113,15 @@ public class UnreadParameters implements ContainerRequestFilter {
     }
 
     private static Set<String> parameters(Method method) {
-        return Stream.concat(
+        Set<String> known = Stream.concat(
                         Stream.of(method.getParameters())
                                 .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(QueryParam.class)))
                                 .map(QueryParam::value),
                         Stream.ofNullable(method.getAnnotation(Reads.class)).flatMap(reads -> Stream.of(reads.query())))
                 .collect(toCollection(TreeSet::new));
+        if (method.getDeclaringClass().isAnnotationPresent(LogIds.Checked.class)) {
+            known.add(LogIds.PARAMETER);
+        }
+        return known;
     }
 }

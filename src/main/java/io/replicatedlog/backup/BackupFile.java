@@ -58,8 +58,8 @@ public final class BackupFile {
         }
 
         /** The header of a part that continues these contents. */
-        Part next() {
-            return new Part(log, end, lastEpoch);
+        Part next(int recordVersion) {
+            return new Part(log, end, lastEpoch, recordVersion);
         }
 
         /** @param records at least one, starting at the end */

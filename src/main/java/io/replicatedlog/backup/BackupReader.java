@@ -101,7 +101,7 @@ final class BackupReader {
             return;
         }
         check();
-        if (number == Part.BEGIN) {
+        if (Part.isBeginning(number)) {
             begin(load(number, Part.BEGIN_BYTES));
         } else if (number == Part.END && isInPart) {
             end(load(number, Part.END_BYTES));
@@ -115,7 +115,7 @@ final class BackupReader {
         if (content == null) {
             content = Content.startingWith(next);
         }
-        Part expected = content.next();
+        Part expected = content.next(next.recordVersion());
         if (!next.equals(expected)) {
             throw DamagedBackupException.at(
                     position(),

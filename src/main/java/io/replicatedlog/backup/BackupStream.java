@@ -37,7 +37,7 @@ public record BackupStream(Log log, IdentityStore identity, UUID id, long from, 
      */
     public void write(OutputStream out, LongConsumer progress) throws IOException {
         CRC32C crc = new CRC32C();
-        write(new Part(id, from, log.epochBefore(from)).encode(), crc, out);
+        write(new Part(id, from, log.epochBefore(from), identity.load().recordVersion()).encode(), crc, out);
         for (long next = from; next < end; ) {
             Records page = LogPages.next(log, next, end);
             // Checked after reading, because the log may have been replaced meanwhile.

@@ -59,7 +59,7 @@ final class LaterPart {
     }
 
     private static boolean isBeginning(ByteBuffer window, int at) {
-        return window.getInt(at) == Part.BEGIN
+        return Part.isBeginning(window.getInt(at))
                 && at + Part.BEGIN_BYTES <= window.limit()
                 && Part.find(window.slice(at, Part.BEGIN_BYTES)).isPresent();
     }

@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.log.RecordFormat;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,21 +19,29 @@ import java.util.zip.CRC32C;
  * 36  int32   CRC-32C of all before
  * </pre>
  *
+ * <p>A part that may have records of version 2 starts with "\x89RLC", so that releases which would misread them refuse it.
+ *
  * @param log id of the records' log
  * @param from the offset of the first record
  * @param previousEpoch the epoch of the entry before; 0 for none
+ * @param recordVersion the highest version of the records
  */
-record Part(UUID log, long from, long previousEpoch) {
+record Part(UUID log, long from, long previousEpoch, int recordVersion) {
 
-    static final int BEGIN = 0x89524C42;
+    private static final int BEGIN = 0x89524C42;
     static final int END = 0x89524C45;
     static final int BEGIN_BYTES = 40;
     static final int END_BYTES = 16;
 
+    /** Returns whether a header starts with this number. */
+    static boolean isBeginning(int magic) {
+        return magic >= BEGIN && magic < BEGIN + RecordFormat.VERSION;
+    }
+
     /** The header with its checksum. */
     ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(BEGIN_BYTES)
-                .putInt(BEGIN)
+                .putInt(BEGIN + recordVersion - 1)
                 .putLong(log.getMostSignificantBits())
                 .putLong(log.getLeastSignificantBits())
                 .putLong(from)
@@ -52,8 +61,13 @@ record Part(UUID log, long from, long previousEpoch) {
 
     /** The part with this header; empty if the bytes are not a valid header. */
     static Optional<Part> find(ByteBuffer bytes) {
-        Part part = new Part(new UUID(bytes.getLong(4), bytes.getLong(12)), bytes.getLong(20), bytes.getLong(28));
-        return Optional.of(part).filter(found -> found.encode().equals(bytes));
+        Part part = new Part(
+                new UUID(bytes.getLong(4), bytes.getLong(12)),
+                bytes.getLong(20),
+                bytes.getLong(28),
+                bytes.getInt(0) - BEGIN + 1);
+        return Optional.of(part)
+                .filter(found -> isBeginning(bytes.getInt(0)) && found.encode().equals(bytes));
     }
 
     /**

@@ -77,6 +77,7 @@ public final class Restore {
     }
 
     private static void fill(Disk disk, Path file, BackupFile.Content content) throws IOException {
+        int[] recordVersion = {1};
         try (SegmentedLog log = new SegmentedLog(disk, LIMITS)) {
             log.failure().ifPresent(failure -> {
                 throw failure;
@@ -89,6 +90,7 @@ public final class Restore {
                     return; // from an interrupted transfer
                 }
                 log.append(records);
+                recordVersion[0] = Math.max(recordVersion[0], records.version());
                 progress.accept(records);
                 unforced[0] += records.sizeInBytes();
                 if (unforced[0] >= FORCE_BYTES) {
@@ -98,7 +100,10 @@ public final class Restore {
             });
             log.force();
         }
-        IdentityFile.create(disk, Identity.restored(UUID.randomUUID(), content.end(), content.lastEpoch()));
+        IdentityFile.create(
+                disk,
+                Identity.restored(UUID.randomUUID(), content.end(), content.lastEpoch())
+                        .withRecords(recordVersion[0]));
     }
 
     private static IOException delete(Disk disk, IOException cause) {

@@ -50,6 +50,11 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
         return withMembers(Json.createObjectBuilder(members).add(name, value).build());
     }
 
+    /** Adds a member. */
+    public Problem with(String name, String value) {
+        return withMembers(Json.createObjectBuilder(members).add(name, value).build());
+    }
+
     /** Adds these members. */
     public Problem with(JsonObject more) {
         return withMembers(Json.createObjectBuilder(members)

@@ -29,6 +29,7 @@ public enum ProblemType {
     BEYOND_COMMITTED(409, "The log is not committed that far"),
     KEY_FORGOTTEN(409, "The Idempotency-Key may have been forgotten"),
     TOO_MANY_STREAMS(409, "Too many streams"),
+    LOG_REPLACED(409, "The log is another one than expected"),
     TRIMMED(410, "The entries have been trimmed"),
     END_MOVED(412, "The log or the stream has a different end offset"),
     TOO_LARGE(413, "The message or the request is too large"),

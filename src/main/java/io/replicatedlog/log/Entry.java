@@ -10,13 +10,15 @@ package io.replicatedlog.log;
  *     one message
  * @param key the client's idempotency key, or {@code ""} for none
  * @param stream the name of the stream that the entry belongs to, or {@code ""} for none
+ * @param previous the previous entry of that stream, as in {@link RecordFormat#label(String, String, long)}
  * @param message the client's text
  */
-public record Entry(long offset, long epoch, long timestamp, int group, String key, String stream, String message) {
+public record Entry(
+        long offset, long epoch, long timestamp, int group, String key, String stream, long previous, String message) {
 
     /** Creates an entry without a stream. */
     public Entry(long offset, long epoch, long timestamp, int group, String key, String message) {
-        this(offset, epoch, timestamp, group, key, "", message);
+        this(offset, epoch, timestamp, group, key, "", RecordFormat.UNKNOWN_PREVIOUS, message);
     }
 
     /** Creates the only entry of an append, without a stream. */

@@ -20,6 +20,8 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * <p>The label is the client's idempotency key. In an entry of a stream, a zero byte and the name of the stream follow the key.
+ * In version 2, another zero byte and an int64 may follow the name: the offset of the previous entry of the stream, or -1
+ * if the stream had no entry that was not trimmed.
  *
  * <p>The entries of one append are a <em>group</em>. A <em>boundary</em> is an offset between two groups, 0, or the end
  * of a log that ends with a complete group. The record before an offset determines the boundary at or before it.
@@ -27,6 +29,15 @@ import java.util.zip.CRC32C;
  * <p>CRC-32C is the Castagnoli polynomial of RFC 3720, which processors compute in hardware. All methods are stateless.
  */
 public final class RecordFormat {
+
+    /** The newest version. A record of version 1 is also one of version 2. */
+    public static final int VERSION = 2;
+
+    /** As the previous entry: the stream was empty. */
+    public static final long NO_PREVIOUS = -1;
+
+    /** As the previous entry: the record does not say. */
+    public static final long UNKNOWN_PREVIOUS = -2;
 
     /** Bytes of a record before its label. */
     public static final int HEADER_BYTES = 38;
@@ -40,7 +51,7 @@ public final class RecordFormat {
     private static final int LENGTH_BYTES = 4;
     private static final int CHECKED_FROM = 8;
 
-    private static final byte STREAM_FOLLOWS = 0;
+    private static final byte SEPARATOR = 0;
 
     private RecordFormat() {}
 
@@ -51,7 +62,23 @@ public final class RecordFormat {
      * @param stream empty for none
      */
     public static byte[] label(String key, String stream) {
-        return (stream.isEmpty() ? key : key + (char) STREAM_FOLLOWS + stream).getBytes(UTF_8);
+        return (stream.isEmpty() ? key : key + (char) SEPARATOR + stream).getBytes(UTF_8);
+    }
+
+    /**
+     * The label of an entry, in version 2 if it has a stream and the previous entry is known.
+     *
+     * @param previous the offset of the previous entry of the stream, {@link #NO_PREVIOUS} or {@link #UNKNOWN_PREVIOUS}
+     */
+    public static byte[] label(String key, String stream, long previous) {
+        byte[] label = label(key, stream);
+        return stream.isEmpty() || previous == UNKNOWN_PREVIOUS
+                ? label
+                : ByteBuffer.allocate(label.length + 1 + Long.BYTES)
+                        .put(label)
+                        .put(SEPARATOR)
+                        .putLong(previous)
+                        .array();
     }
 
     /** The group field of the entry at {@code index} among the {@code count} entries of its append. */
@@ -108,7 +135,7 @@ public final class RecordFormat {
      * @throws IllegalArgumentException if the label is longer than {@link #MAX_LABEL_BYTES}
      */
     public static byte[] encode(Entry entry) {
-        byte[] label = label(entry.key(), entry.stream());
+        byte[] label = label(entry.key(), entry.stream(), entry.previous());
         byte[] message = entry.message().getBytes(UTF_8);
         ByteBuffer record = ByteBuffer.allocate(size(label, message));
         encode(record, entry.offset(), entry.epoch(), entry.timestamp(), entry.group(), label, message);
@@ -182,37 +209,47 @@ public final class RecordFormat {
         int labelLength = labelLength(buffer, position);
         byte[] text = new byte[labelLength + messageLength];
         buffer.get(position + HEADER_BYTES, text);
-        int keyLength = keyLength(text, labelLength);
+        int label = position + HEADER_BYTES;
+        int keyLength = fieldEnd(buffer, label, label + labelLength) - label;
+        String stream = keyLength == labelLength ? "" : stream(buffer, position);
         return new Entry(
                 offset(buffer, position),
                 epoch(buffer, position),
                 buffer.getLong(position + 24),
                 group(buffer, position),
                 new String(text, 0, keyLength, UTF_8),
-                keyLength == labelLength ? "" : new String(text, keyLength + 1, labelLength - keyLength - 1, UTF_8),
+                stream,
+                stream.isEmpty() ? UNKNOWN_PREVIOUS : previous(buffer, position),
                 new String(text, labelLength, messageLength, UTF_8));
     }
 
-    private static int keyLength(byte[] label, int length) {
-        for (int i = 0; i < length; i++) {
-            if (label[i] == STREAM_FOLLOWS) {
+    /** The position of the separator that ends a field of a label; {@code end} if there is none. */
+    private static int fieldEnd(ByteBuffer buffer, int from, int end) {
+        for (int i = from; i < end; i++) {
+            if (buffer.get(i) == SEPARATOR) {
                 return i;
             }
         }
-        return length;
+        return end;
     }
 
     /** The name of the stream of a verified record; {@code null} for none. */
     static String stream(ByteBuffer buffer, int position) {
         int end = position + HEADER_BYTES + labelLength(buffer, position);
-        for (int i = position + HEADER_BYTES; i < end; i++) {
-            if (buffer.get(i) == STREAM_FOLLOWS) {
-                byte[] name = new byte[end - i - 1];
-                buffer.get(i + 1, name);
-                return new String(name, UTF_8);
-            }
+        int start = fieldEnd(buffer, position + HEADER_BYTES, end) + 1;
+        if (start > end) {
+            return null;
         }
-        return null;
+        byte[] name = new byte[fieldEnd(buffer, start, end) - start];
+        buffer.get(start, name);
+        return new String(name, UTF_8);
+    }
+
+    /** The previous entry in the stream of a verified record, as in {@link #label(String, String, long)}. */
+    static long previous(ByteBuffer buffer, int position) {
+        int end = position + HEADER_BYTES + labelLength(buffer, position);
+        int start = fieldEnd(buffer, fieldEnd(buffer, position + HEADER_BYTES, end) + 1, end) + 1;
+        return end - start == Long.BYTES ? buffer.getLong(start) : UNKNOWN_PREVIOUS;
     }
 
     private static int labelLength(ByteBuffer buffer, int position) {

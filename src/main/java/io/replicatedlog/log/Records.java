@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.stream.IntStream;
 
 /**
  * A sequence of intact records with consecutive offsets, epochs that never decrease, and consistent groups, in
@@ -187,6 +188,23 @@ public final class Records implements Iterable<Entry> {
     /** The stream of the entry at {@code offset}, which must be in this sequence; {@code null} for none. */
     public String streamAt(long offset) {
         return RecordFormat.stream(bytes, position(offset));
+    }
+
+    /** As {@link Entry#previous}, for the entry at {@code offset}, which must be in this sequence. */
+    public long previousAt(long offset) {
+        return RecordFormat.previous(bytes, position(offset));
+    }
+
+    /** The entry at {@code offset}, which must be in this sequence. */
+    public Entry entryAt(long offset) {
+        return RecordFormat.decode(bytes, position(offset));
+    }
+
+    /** The lowest version of {@link RecordFormat} that has all these records. */
+    public int version() {
+        return IntStream.of(positions).anyMatch(at -> RecordFormat.previous(bytes, at) != RecordFormat.UNKNOWN_PREVIOUS)
+                ? 2
+                : 1;
     }
 
     /** The greatest boundary up to {@code offset}, which must be after the first record of this sequence. */

@@ -113,7 +113,7 @@ public class StateGauges {
         gauge("replicatedlog.repaired.segments", "Damaged segments repaired since the start", storage::repaired);
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
-        gauge("replicatedlog.streams", "Names of streams in memory", streams::count);
+        gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
         gauge(
                 "replicatedlog.certificate.remaining.seconds",
                 "The time until this node's TLS certificate expires; NaN without TLS",

@@ -1,6 +1,7 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -9,4 +10,4 @@ import java.util.concurrent.CompletionStage;
  * @param timestamp of its entries, in milliseconds since 1970-01-01 UTC
  * @param outcome of the wait for its write concern; {@link PendingAppends#leave} ends the wait early
  */
-public record AcceptedAppend(long timestamp, CompletionStage<Outcome> outcome) {}
+public record AcceptedAppend(UUID logId, long timestamp, CompletionStage<Outcome> outcome) {}

@@ -3,8 +3,10 @@ package io.replicatedlog.primary;
 import io.opentelemetry.api.trace.SpanContext;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * A request to append messages at consecutive offsets, all of them or none.
@@ -15,6 +17,7 @@ import java.util.Set;
  * @param w how many nodes must hold the messages
  * @param streams of the messages
  * @param expectedEnds the append is refused unless the log ends at one of these offsets; empty for no condition
+ * @param logId the append is refused unless the log has this id; empty for no condition
  * @param trace of the request
  */
 public record Append(
@@ -24,6 +27,7 @@ public record Append(
         AppendStreams streams,
         WriteQuorum w,
         Set<Long> expectedEnds,
+        Optional<UUID> logId,
         SpanContext trace) {
 
     public static final int MAX_KEY_LENGTH = 200;
@@ -44,7 +48,7 @@ public record Append(
             WriteQuorum w,
             Set<Long> expectedEnds,
             SpanContext trace) {
-        this(key, since, messages, AppendStreams.NONE, w, expectedEnds, trace);
+        this(key, since, messages, AppendStreams.NONE, w, expectedEnds, Optional.empty(), trace);
     }
 
     /** A first attempt without a trace. */

@@ -1,7 +1,9 @@
 package io.replicatedlog.primary;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The streams that an append writes to, and what it expects of them.
@@ -17,8 +19,11 @@ public record AppendStreams(List<String> names, Map<String, Long> expected) {
     /** Expects a stream without entries. */
     public static final long EMPTY = -1;
 
-    /** The stream of a message. */
-    String of(int message) {
-        return names.isEmpty() ? "" : names.get(message);
+    /** The streams that are written to or expected. */
+    Set<String> distinctNames() {
+        Set<String> all = new HashSet<>(names);
+        all.remove("");
+        all.addAll(expected.keySet());
+        return all;
     }
 }

@@ -55,6 +55,7 @@ record BatchReader(
                 entries.node(),
                 url,
                 knowsMembers ? Optional.empty() : Optional.of(epoch.members()),
+                identity.load().recordVersion(), // read after the records
                 entries.records());
     }
 

@@ -3,10 +3,13 @@ package io.replicatedlog.primary;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.storage.IdentityStore;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 
@@ -19,6 +22,7 @@ public final class PrimaryAppends {
 
     private final PrimaryLog primary;
     private final Log log;
+    private final IdentityStore identity;
     private final PendingAppends pending;
     private final Commitment commitment;
     private final StreamTails tails;
@@ -30,6 +34,7 @@ public final class PrimaryAppends {
     PrimaryAppends(
             PrimaryLog primary,
             Log log,
+            IdentityStore identity,
             PendingAppends pending,
             Commitment commitment,
             StreamTails tails,
@@ -38,6 +43,7 @@ public final class PrimaryAppends {
             Executor background) {
         this.primary = primary;
         this.log = log;
+        this.identity = identity;
         this.pending = pending;
         this.commitment = commitment;
         this.tails = tails;
@@ -57,6 +63,7 @@ public final class PrimaryAppends {
      * @throws AppendRefusedException if too many appends are waiting, no epoch is established, this log is closed, the
      *     key was used for other messages or may have been forgotten, or the keys of earlier epochs have not been read
      *     yet; nothing was stored
+     * @throws OtherLogException if the client expects another log; nothing was stored
      * @throws EndMovedException if the log does not end where the client expected; nothing was stored
      * @throws StreamMovedException if a stream has entries that the client did not expect; nothing was stored
      * @throws io.replicatedlog.log.LogFullException if the disk is full; nothing was stored
@@ -67,19 +74,29 @@ public final class PrimaryAppends {
         if (!append.key().isEmpty()) {
             keys.prepare(append.key());
         }
-        synchronized (primary) {
-            return take(append, deadlineMs);
+        while (true) {
+            StreamTails.Lookup streams = tails.lookUp(append.streams());
+            synchronized (primary) {
+                if (!tails.isOutdated(streams)) {
+                    return take(append, streams, deadlineMs);
+                }
+            }
         }
     }
 
-    private AcceptedAppend take(Append append, long deadlineMs) {
+    private AcceptedAppend take(Append append, StreamTails.Lookup streams, long deadlineMs) {
         WriteQuorum w = append.w();
         checkAccepts(w);
+        UUID logId = primary.epoch().id().logId();
+        if (!append.logId().orElse(logId).equals(logId)) {
+            throw new OtherLogException(append.logId().orElseThrow(), logId);
+        }
         long nowMs = clock.nowMs();
         boolean hasKey = !append.key().isEmpty();
         if (hasKey) {
             Optional<AcceptedAppend> earlier = window.find(append, log.end(), nowMs)
-                    .map(known -> new AcceptedAppend(known.timestamp(), pending.await(known.last(), w, deadlineMs)));
+                    .map(known ->
+                            new AcceptedAppend(logId, known.timestamp(), pending.await(known.last(), w, deadlineMs)));
             if (earlier.isPresent()) {
                 return earlier.get();
             }
@@ -87,10 +104,10 @@ public final class PrimaryAppends {
         if (!append.expectedEnds().isEmpty() && !append.expectedEnds().contains(log.end())) {
             throw new EndMovedException(append.expectedEnds(), log.end());
         }
-        tails.check(append.streams(), log.start(), log.end());
+        tails.check(append.streams(), streams, log.start(), log.end());
         long timestamp = clock.wallClockMs();
-        long first = log.append(primary.epoch().id().number(), timestamp, labels(append), append.messages());
-        tails.appended(append.streams(), first);
+        long first = log.append(primary.epoch().id().number(), timestamp, labels(append, streams), append.messages());
+        tails.appended(append.streams(), streams, first);
         if (hasKey) {
             window.add(append, first, timestamp, nowMs);
         }
@@ -98,17 +115,20 @@ public final class PrimaryAppends {
         commitment.appended(first, last + 1);
         primary.epoch().traced().add(last, append.trace());
         primary.countDurable();
-        return new AcceptedAppend(timestamp, pending.await(last, w, deadlineMs));
+        return new AcceptedAppend(logId, timestamp, pending.await(last, w, deadlineMs));
     }
 
-    private static List<byte[]> labels(Append append) {
-        int count = append.messages().size();
-        return append.streams().names().isEmpty()
-                ? Collections.nCopies(count, RecordFormat.label(append.key(), ""))
-                : IntStream.range(0, count)
-                        .mapToObj(i -> RecordFormat.label(
-                                append.key(), append.streams().of(i)))
-                        .toList();
+    private List<byte[]> labels(Append append, StreamTails.Lookup streams) {
+        List<String> names = append.streams().names();
+        if (names.isEmpty()) {
+            return Collections.nCopies(append.messages().size(), RecordFormat.label(append.key(), ""));
+        }
+        List<Long> previous = identity.load().recordVersion() > 1
+                ? tails.previous(append.streams(), streams, log.start(), log.end())
+                : Collections.nCopies(names.size(), RecordFormat.UNKNOWN_PREVIOUS);
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> RecordFormat.label(append.key(), names.get(i), previous.get(i)))
+                .toList();
     }
 
     private void checkAccepts(WriteQuorum w) {

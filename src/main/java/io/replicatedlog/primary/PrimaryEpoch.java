@@ -31,6 +31,9 @@ final class PrimaryEpoch {
     /** The node id of each receiver that has sent an acknowledgement. */
     private final Map<Member, UUID> nodes = new HashMap<>();
 
+    /** By receiver, the highest version of records that it agrees to. */
+    private final Map<Member, Integer> recordVersions = new HashMap<>();
+
     private final TracedAppends traced = new TracedAppends();
 
     private volatile Members members;
@@ -89,6 +92,12 @@ final class PrimaryEpoch {
     void acknowledged(Member receiver, Acknowledgement answer) {
         answer.members().ifPresent(version -> stored.put(receiver, version));
         nodes.put(receiver, answer.node());
+        recordVersions.put(receiver, answer.recordVersion());
+    }
+
+    /** Returns whether every other member and every learner has agreed to a version of records. */
+    boolean isReadByAll(int version) {
+        return members.receivers(self).stream().allMatch(node -> recordVersions.getOrDefault(node, 1) >= version);
     }
 
     /** The ids of the nodes that have sent an acknowledgement. */

@@ -78,8 +78,9 @@ public final class PrimaryLog {
      * @param maxWaiting how many appends may wait at one time for each number of nodes
      * @param keys how long idempotency keys are remembered
      * @param maxStreams how many names of streams there may be
+     * @param recordVersion the highest version of records that this node agrees to
      */
-    public record Settings(URI url, int maxWaiting, IdempotencyWindow.Limits keys, int maxStreams) {}
+    public record Settings(URI url, int maxWaiting, IdempotencyWindow.Limits keys, int maxStreams, int recordVersion) {}
 
     /**
      * Creates a log without an epoch, which accepts no appends until {@link #start}.
@@ -111,7 +112,7 @@ public final class PrimaryLog {
         this.settings = settings;
         this.tails = new StreamTails(streams, settings.maxStreams());
         this.batches = new BatchReader(log, identity, settings.url(), pending.held(), commitment, rounds);
-        this.appends = new PrimaryAppends(this, log, pending, commitment, tails, settings, clock, background);
+        this.appends = new PrimaryAppends(this, log, identity, pending, commitment, tails, settings, clock, background);
         this.linearizable = new PrimaryReads(this, reads, rounds, commitment, clock);
         this.trims = new PrimaryTrims(this, log, commitment, tails, changing);
         this.membership = new PrimaryMembers(this, identity, pending, commitment, rounds, changing);
@@ -222,6 +223,11 @@ public final class PrimaryLog {
             }
             return isNew;
         }
+    }
+
+    /** As {@link RecordUpgrade#run}. */
+    void upgradeRecords() {
+        new RecordUpgrade(this, identity, settings.recordVersion()).run();
     }
 
     /** Returns whether this node has an established epoch. */
@@ -437,7 +443,6 @@ public final class PrimaryLog {
             log.clear();
             commitment.startOver();
             identity.update(before -> started(before, next));
-            tails.afterReset();
             start(next, log.incarnation());
             establish();
             return next.currentEpoch();

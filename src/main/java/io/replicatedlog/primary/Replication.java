@@ -289,6 +289,7 @@ public final class Replication implements SecondaryReplicator.Listener {
         if (log.canBeEstablished() && log.establish()) {
             node.moved().run();
         }
+        log.upgradeRecords();
         if (log.isEstablished() && node.readOnlyMode().leave(Cause.RECOVERY)) { // appends are accepted from here on
             log.currentEpoch().ifPresent(node.established());
         }

@@ -6,6 +6,7 @@ import io.replicatedlog.log.ReplicatedLogException;
 public final class StreamMovedException extends ReplicatedLogException {
     private static final long serialVersionUID = 1L;
 
+    private final String stream;
     private final long next;
 
     /** @param next the offset after the last entry of the stream */
@@ -15,7 +16,12 @@ public final class StreamMovedException extends ReplicatedLogException {
                         ? "Stream " + stream + " is not empty"
                         : "Stream " + stream + " has other entries than expected: the next offset is " + next + ", not "
                                 + expected);
+        this.stream = stream;
         this.next = next;
+    }
+
+    public String stream() {
+        return stream;
     }
 
     /** The offset that the client may expect after reading the new entries. */

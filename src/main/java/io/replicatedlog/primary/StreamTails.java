@@ -1,35 +1,58 @@
 package io.replicatedlog.primary;
 
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
+import io.replicatedlog.streams.LastOffsets;
 import io.replicatedlog.streams.NamedStreams;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The last offset of each stream, with the entries that are not committed yet. So a condition on a stream holds like a compare-and-set.
+ * The last offset of each stream, with the entries that the index lacks. So a condition on a stream holds like a
+ * compare-and-set, and a record can name the previous entry of its stream.
  *
- * <p>Not thread-safe: guarded by the monitor of the {@link PrimaryLog}.
+ * <p>An append first {@linkplain #lookUp looks up} its streams in the index, which may wait for the disk. All other
+ * methods are guarded by the monitor of the {@link PrimaryLog}, and add what was appended since.
  */
 final class StreamTails {
 
     /** Offsets that are also in the index are removed when there are this many. */
     private static final int ENOUGH = 1_000;
 
+    /** With more offsets that the index lacks, all are dropped, and conditions wait for the index. */
+    private static final int MOST = 400_000;
+
+    private static final Lookup NO_STREAMS = new Lookup(LastOffsets.UNKNOWN, Set.of(), 0, false);
+
     private final NamedStreams committed;
     private final int maxStreams;
 
-    /** Of the entries that this primary has appended in its epoch; without some that the index has. */
+    /** The last offset of each stream that has an entry at or after {@link #from}. */
     private final Map<String, Long> appended = new HashMap<>();
 
-    /** The streams in {@link #appended} that the index did not know. */
-    private final Set<String> created = new HashSet<>();
+    /** The offsets from {@link #from} on whose entries have created a stream, in order. */
+    private final Deque<Long> created = new ArrayDeque<>();
 
+    /** The index must have all entries below this offset. */
+    private volatile long from;
+
+    /** The number of epochs that have started. */
+    private volatile long epochs;
+
+    private volatile boolean isNearLimit;
     private int enough = ENOUGH;
 
-    /** The index must have all entries below this offset, which earlier primaries have appended. */
-    private long epochStart;
+    /**
+     * The answer of the index about the streams of one append.
+     *
+     * @param wasEnough whether the answer reached {@link #from} when it was given
+     */
+    record Lookup(LastOffsets last, Set<String> names, long epochs, boolean wasEnough) {}
 
     StreamTails(NamedStreams committed, int maxStreams) {
         this.committed = committed;
@@ -38,46 +61,74 @@ final class StreamTails {
 
     /** Starts an epoch at this offset. */
     void start(long offset) {
-        appended.clear();
-        created.clear();
-        epochStart = offset;
+        dropAll(offset);
+        epochs = epochs + 1;
+    }
+
+    /** Asks the index about the streams of an append. Must be called without the monitor. */
+    Lookup lookUp(AppendStreams streams) {
+        if (streams.names().isEmpty() && streams.expected().isEmpty()) {
+            return NO_STREAMS; // as most appends
+        }
+        long epoch = epochs;
+        long needed = from;
+        Set<String> names = streams.distinctNames();
+        if (isNearLimit || committed.count() + names.size() > maxStreams) {
+            committed.forgetTrimmed();
+        }
+        LastOffsets last = committed.lookUp(names, needed);
+        return new Lookup(last, names, epoch, last.end() >= needed);
+    }
+
+    /** Returns whether an append must look up its streams again, because this object has changed since. */
+    boolean isOutdated(Lookup lookup) {
+        return !lookup.names().isEmpty() && (lookup.epochs() != epochs || lookup.wasEnough() && !isKnown(lookup));
+    }
+
+    private boolean isKnown(Lookup lookup) {
+        return lookup.last().end() >= from;
+    }
+
+    /** The last entry of a stream, which may be trimmed; -1 for none. */
+    private long last(String name, Lookup lookup) {
+        return Math.max(lookup.last().byName().getOrDefault(name, -1L), appended.getOrDefault(name, -1L));
     }
 
     /**
-     * Checks what an append expects of its streams.
+     * Checks what an append expects of its streams. A stream whose entries are all trimmed counts as empty.
      *
      * @param start of the log
      * @param end of the log; a client that expects more has read another log
      * @throws StreamMovedException if a stream has other entries than expected
-     * @throws AppendRefusedException if the streams of earlier epochs are not known yet, or there are too many
+     * @throws AppendRefusedException if the streams are not known yet, or there are too many
      */
-    void check(AppendStreams streams, long start, long end) {
-        if (streams.names().isEmpty() && streams.expected().isEmpty()) {
-            return; // as most appends
-        }
-        if (!streams.expected().isEmpty() && committed.knownEnd() < epochStart) {
-            committed.wake();
+    void check(AppendStreams streams, Lookup lookup, long start, long end) {
+        if (!streams.expected().isEmpty() && !isKnown(lookup)) {
             throw new AppendRefusedException(
-                    Reason.READ_ONLY, "The new primary is still reading the streams; try again in a moment");
+                    Reason.READ_ONLY,
+                    "The primary is still reading the streams, and cannot check a condition; try again in a moment");
         }
         streams.expected().forEach((name, expected) -> {
-            long last = Math.max(committed.lastKnown(name), appended.getOrDefault(name, -1L));
-            if (expected > end || last >= (expected == AppendStreams.EMPTY ? start : expected)) {
+            long last = last(name, lookup);
+            if (expected > end || last >= Math.max(start, expected)) {
                 throw new StreamMovedException(name, expected, last + 1);
             }
         });
-        if (streams.names().stream().anyMatch(this::isNew)) {
-            checkNumber(new HashSet<>(streams.names()));
+        if (isKnown(lookup)
+                && lookup.last().streams() + created.size() + lookup.names().size() > maxStreams) {
+            checkNumber(streams, lookup);
         }
     }
 
-    private boolean isNew(String name) {
-        return !name.isEmpty() && !committed.isKnown(name) && !created.contains(name);
-    }
-
-    private void checkNumber(Set<String> names) {
-        names.removeIf(name -> !isNew(name));
-        if (isBeyondLimit(names.size()) && isBeyondLimitNow(names.size())) {
+    private void checkNumber(AppendStreams streams, Lookup lookup) {
+        isNearLimit = true;
+        long more = streams.names().stream()
+                .filter(name -> !name.isEmpty() && last(name, lookup) < 0)
+                .distinct()
+                .count();
+        LastOffsets known = lookup.last();
+        long unindexed = created.stream().filter(first -> first >= known.end()).count();
+        if (more > 0 && known.streams() + unindexed + more > maxStreams) {
             throw new AppendRefusedException(
                     Reason.TOO_MANY_STREAMS,
                     "The log has " + maxStreams
@@ -86,51 +137,62 @@ final class StreamTails {
         }
     }
 
-    /** Returns whether there may be too many streams; some can be counted twice. */
-    private boolean isBeyondLimit(int more) {
-        return committed.count() + created.size() + more > maxStreams;
+    /**
+     * The previous entry in the stream of each message, as in {@link RecordFormat#label}.
+     *
+     * @param start of the log
+     * @param first the offset that the first message will have
+     */
+    List<Long> previous(AppendStreams streams, Lookup lookup, long start, long first) {
+        List<Long> previous = new ArrayList<>(streams.names().size());
+        Map<String, Long> own = new HashMap<>();
+        for (String name : streams.names()) {
+            Long before = own.put(name, first + previous.size());
+            long last = before == null ? last(name, lookup) : before;
+            if (before == null && !isKnown(lookup) && !appended.containsKey(name)) {
+                previous.add(RecordFormat.UNKNOWN_PREVIOUS);
+            } else {
+                previous.add(last < start ? RecordFormat.NO_PREVIOUS : last);
+            }
+        }
+        return previous;
     }
 
-    /** Returns whether there are too many streams: counts while the index does not change. */
-    private boolean isBeyondLimitNow(int more) {
-        committed.forgetTrimmed();
-        long known;
-        boolean isBeyond;
-        do {
-            known = committed.knownEnd();
-            removeCommitted();
-            isBeyond = isBeyondLimit(more);
-        } while (isBeyond && known != committed.knownEnd());
-        return isBeyond;
+    /** Adds the entries of an append whose first one is at this offset. */
+    void appended(AppendStreams streams, Lookup lookup, long first) {
+        List<String> names = streams.names();
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            if (!name.isEmpty()
+                    && appended.put(name, first + i) == null
+                    && !lookup.last().byName().containsKey(name)) {
+                created.add(first + i);
+            }
+        }
+        if (appended.size() > enough) {
+            dropIndexed();
+            if (appended.size() > MOST) {
+                dropAll(first + names.size());
+            }
+            enough = Math.min(MOST, ENOUGH + 2 * appended.size());
+        }
+    }
+
+    private void dropIndexed() {
+        long known = Math.max(from, committed.knownEnd());
+        from = known;
+        appended.values().removeIf(last -> last < known);
+        created.removeIf(first -> first < known);
+    }
+
+    private void dropAll(long end) {
+        from = end;
+        appended.clear();
+        created.clear();
     }
 
     /** Reads the streams of committed entries, the oldest of which are trimmed next. Needs no monitor. */
     void beforeTrim() {
         committed.beforeTrim();
-    }
-
-    /** Forgets the streams of a log that was replaced by an empty one. Needs no monitor. */
-    void afterReset() {
-        committed.catchUp();
-    }
-
-    /** Adds the entries of an append whose first one is at this offset. */
-    void appended(AppendStreams streams, long first) {
-        for (int i = 0; i < streams.names().size(); i++) {
-            String name = streams.names().get(i);
-            if (!name.isEmpty() && appended.put(name, first + i) == null && !committed.isKnown(name)) {
-                created.add(name);
-            }
-        }
-        if (appended.size() > enough) {
-            removeCommitted();
-            enough = ENOUGH + 2 * appended.size();
-        }
-    }
-
-    private void removeCommitted() {
-        long known = committed.knownEnd();
-        appended.values().removeIf(last -> last < known);
-        created.removeIf(name -> !appended.containsKey(name) || committed.isKnown(name));
     }
 }

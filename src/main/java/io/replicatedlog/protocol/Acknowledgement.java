@@ -12,13 +12,14 @@ import java.util.UUID;
  *     of its current refill; the answer does not count until a batch confirms that number
  * @param members the version of the stored list of members; empty if the batch carried none
  * @param offersToLead whether the node cannot call the primary, but can call a majority
+ * @param recordVersion the highest version of records that the node agrees to
  */
 public record Acknowledgement(
-        UUID node, long end, long refill, Optional<Members.Version> members, boolean offersToLead) {
+        UUID node, long end, long refill, Optional<Members.Version> members, boolean offersToLead, int recordVersion) {
 
     /** The answer of a node that has no trouble to call the primary. */
     public Acknowledgement(UUID node, long end, long refill, Optional<Members.Version> members) {
-        this(node, end, refill, members, false);
+        this(node, end, refill, members, false, 1);
     }
 
     /** The answer to a batch that carried no members. */
@@ -31,8 +32,8 @@ public record Acknowledgement(
         return refill == 0;
     }
 
-    /** The same answer, with an offer to replace the primary. */
-    public Acknowledgement offeringToLead() {
-        return new Acknowledgement(node, end, refill, members, true);
+    /** The same answer, with what the node says about itself. */
+    public Acknowledgement with(boolean offers, int agreedVersion) {
+        return new Acknowledgement(node, end, refill, members, offers, agreedVersion);
     }
 }

@@ -3,6 +3,7 @@ package io.replicatedlog.protocol;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.CorruptRecordException;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
 import java.net.URI;
 import java.nio.BufferUnderflowException;
@@ -18,7 +19,7 @@ import java.util.stream.LongStream;
  * preceding entry, and records. Big-endian:
  *
  * <pre>
- *  0  int32   magic "RLB7"
+ *  0  int32   magic "RLB7"; "RLB8" if the log uses records of version 2
  *  4  int64   log id, upper half
  * 12  int64   log id, lower half
  * 20  int64   epoch of the primary
@@ -51,6 +52,7 @@ import java.util.stream.LongStream;
  * @param node the node id of the primary
  * @param primary the URL of the primary
  * @param members of the log; empty if the receiver already has them
+ * @param recordVersion the version of records that the log uses
  * @param records may be empty: the batch is then a heartbeat, or a request for the secondary's position
  */
 public record Batch(
@@ -65,6 +67,7 @@ public record Batch(
         UUID node,
         URI primary,
         Optional<Members> members,
+        int recordVersion,
         Records records) {
 
     /** The media type of the binary form. */
@@ -88,7 +91,7 @@ public record Batch(
         byte[] list = members.map(Members::text).orElse("").getBytes(UTF_8);
         int size = FIXED_BYTES + acknowledged.size() * NODE_BYTES + url.length + list.length + records.sizeInBytes();
         ByteBuffer out = ByteBuffer.allocate(size)
-                .putInt(MAGIC)
+                .putInt(MAGIC + recordVersion - 1)
                 .putLong(currentEpoch.logId().getMostSignificantBits())
                 .putLong(currentEpoch.logId().getLeastSignificantBits())
                 .putLong(currentEpoch.number())
@@ -118,8 +121,9 @@ public record Batch(
     public static Batch decode(byte[] bytes) throws CorruptRecordException {
         try {
             ByteBuffer in = ByteBuffer.wrap(bytes);
-            if (in.getInt() != MAGIC) {
-                throw new CorruptRecordException("not a batch: it does not start with \"RLB7\"");
+            int recordVersion = in.getInt() - MAGIC + 1;
+            if (recordVersion < 1 || recordVersion > RecordFormat.VERSION) {
+                throw new CorruptRecordException("not a batch: it does not start with \"RLB7\" or \"RLB8\"");
             }
             Epoch currentEpoch = new Epoch(new UUID(in.getLong(), in.getLong()), in.getLong());
             long previousEpoch = in.getLong();
@@ -183,6 +187,7 @@ public record Batch(
                     node,
                     primary,
                     members,
+                    recordVersion,
                     records);
         } catch (BufferUnderflowException e) {
             throw new CorruptRecordException("truncated batch: " + bytes.length + " bytes");

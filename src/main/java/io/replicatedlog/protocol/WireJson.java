@@ -37,6 +37,7 @@ public final class WireJson {
                 .map(version -> ",\"members\":\"" + version + "\"")
                 .orElse("");
         return "{\"end\":" + acknowledgement.end() + ",\"node\":\"" + acknowledgement.node() + "\"" + refill + members
+                + (acknowledgement.recordVersion() > 1 ? ",\"recordVersion\":" + acknowledgement.recordVersion() : "")
                 + (acknowledgement.offersToLead() ? ",\"offersToLead\":true}" : "}");
     }
 
@@ -46,7 +47,8 @@ public final class WireJson {
                 number(json, "end"),
                 json.containsKey("refill") ? number(json, "refill") : 0,
                 parsed(json, Members.Version::parse),
-                json.getBoolean("offersToLead", false));
+                json.getBoolean("offersToLead", false),
+                json.getInt("recordVersion", 1));
     }
 
     public static JsonObject write(LogPosition position) {

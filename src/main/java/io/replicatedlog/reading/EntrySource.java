@@ -16,15 +16,25 @@ public interface EntrySource {
     record Page(List<Entry> entries, long next, long bytes) {}
 
     /**
-     * The entries from an offset on. A source without gaps may end the page before it reaches a limit.
+     * The entries from an offset on. The page may end before it reaches a limit, unless the source is one stream.
      *
      * @param enoughBytes the page ends with the entry that reaches this total size of messages
      * @throws io.replicatedlog.log.TrimmedException if entries of this source from {@code from} on were trimmed
      */
     Page page(long from, int most, long enoughBytes);
 
+    /** The offset at which a read without one starts. */
+    long first();
+
+    /** Returns whether this source supports {@link #newest}. */
+    default boolean knowsNewest() {
+        return false;
+    }
+
     /** The newest entry, or none. */
-    Page newest();
+    default Page newest() {
+        throw new UnsupportedOperationException("This source does not know its newest entry");
+    }
 
     /** The offset below which this source shows all its entries. */
     long end();
@@ -32,12 +42,12 @@ public interface EntrySource {
     /** The offset after {@code count} entries from an offset on, but not above {@code end}; at least {@code from}. */
     long endAfter(long from, long count, long end);
 
-    /** Waits in {@link WaitingReaders} until there is an entry at or after an offset. */
+    /** Waits in {@link WaitingReaders} until there may be an entry at or after an offset. */
     CompletableFuture<Void> await(long from);
 
     /**
      * Returns whether this source omits entries of the log. Such a source must show only committed ones. Its answers
-     * have the form of a stream's: pages are read into memory, {@code from=last} is allowed, and the end in the headers
+     * have the form of a stream's: pages are read into memory, and the end in the headers
      * is that of the answer.
      */
     boolean hasGaps();

@@ -13,9 +13,18 @@ import java.util.OptionalLong;
  * @param enoughBytes they end earlier, with the entry that reaches this total size of messages
  * @param end the offset that a client expects in a conditional append: the end of the log, or {@code until} for a
  *     source with gaps
+ * @param isTrimmed whether the client asked for everything, and earlier entries were trimmed or may have been
  * @param committed the committed offset that this node knows
  */
-public record Excerpt(Log log, EntrySource source, Page first, long until, long enoughBytes, long end, long committed) {
+public record Excerpt(
+        Log log,
+        EntrySource source,
+        Page first,
+        long until,
+        long enoughBytes,
+        long end,
+        boolean isTrimmed,
+        long committed) {
 
     /** Receives one entry after the other. */
     public interface Reader {

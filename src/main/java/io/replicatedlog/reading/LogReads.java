@@ -1,6 +1,7 @@
 package io.replicatedlog.reading;
 
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntrySource.Page;
 import io.replicatedlog.runtime.Scheduler;
 import java.util.concurrent.CompletableFuture;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector replaced, Scheduler scheduler) {
 
     /**
-     * Reads on the caller's thread. If there is no entry, waits without a thread and reads once more. A reader of a
+     * Reads on the caller's thread. If there is no entry, waits without a thread and reads again. A reader of a
      * replaced log does not wait.
      *
      * @param executor reads after a wait; may wait for the disk
@@ -22,18 +23,69 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
      */
     public CompletionStage<Excerpt> read(
             EntrySource source, ReadRequest request, Executor executor, Consumer<CompletableFuture<Void>> whenWaiting) {
-        long from = offset(source, request.from());
-        Page first = firstPage(source, request, from);
-        long next = first.next();
+        Found found = find(source, request, offset(source, request.from()), false);
+        long next = found.page().next();
         if (request.waitMs() == 0
-                || !first.entries().isEmpty()
+                || !found.page().entries().isEmpty()
                 || !source.hasGaps() && source.end() > next // the limit is 0
                 || replaced.endBefore(next, replaced.now()).isPresent()) {
-            return CompletableFuture.completedFuture(excerpt(source, request, first));
+            return CompletableFuture.completedFuture(excerpt(source, request, found));
         }
-        CompletableFuture<Void> wait = await(source, next, request.waitMs());
-        whenWaiting.accept(wait);
-        return wait.thenApplyAsync(over -> excerpt(source, request, firstPage(source, request, next)), executor);
+        Wait wait = new Wait(source, request, executor);
+        wait.after(found);
+        Runnable cancel = scheduler.after(request.waitMs(), () -> wait.over.complete(null));
+        wait.over.whenComplete((over, failure) -> cancel.run());
+        whenWaiting.accept(wait.over);
+        return wait.answer.thenApply(last -> excerpt(source, request, last));
+    }
+
+    /** The first page of an answer, and {@link Excerpt#isTrimmed}. */
+    private record Found(Page page, boolean isTrimmed) {}
+
+    /** The wait of one read. It continues after entries that the source omits. */
+    private static final class Wait {
+        private final EntrySource source;
+        private final ReadRequest request;
+        private final Executor executor;
+
+        /** Completes when the time is over, the client has gone, or there is an answer. */
+        private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+        private final CompletableFuture<Found> answer = new CompletableFuture<>();
+        private volatile CompletableFuture<Void> woken = over;
+
+        private Wait(EntrySource source, ReadRequest request, Executor executor) {
+            this.source = source;
+            this.request = request;
+            this.executor = executor;
+            over.thenRun(() -> woken.complete(null));
+            answer.whenComplete((found, failure) -> over.complete(null));
+        }
+
+        private void after(Found empty) {
+            long next = empty.page().next();
+            CompletableFuture<Void> wait = source.await(next);
+            woken = wait;
+            if (over.isDone()) {
+                wait.complete(null);
+            }
+            wait.thenRunAsync(
+                            () -> {
+                                Found found = find(source, request, next, empty.isTrimmed());
+                                if (found.page().entries().isEmpty()
+                                        && found.page().next() > next
+                                        && !over.isDone()) {
+                                    after(found);
+                                } else {
+                                    answer.complete(found);
+                                }
+                            },
+                            executor)
+                    .exceptionally(failure -> {
+                        answer.completeExceptionally(failure);
+                        return null;
+                    });
+        }
     }
 
     /** A cursor that follows a source; {@code from} is as in {@link ReadRequest}. */
@@ -51,23 +103,42 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
 
     private long offset(EntrySource source, long from) {
         if (from == ReadRequest.START) {
-            return log.start();
+            return source.first();
         }
         return from == ReadRequest.END ? source.end() : from;
     }
 
-    private static Page firstPage(EntrySource source, ReadRequest request, long from) {
+    private static Found find(EntrySource source, ReadRequest request, long from, boolean isTrimmed) {
         int most = (int) Math.min(request.limit(), ReadRequest.MAX_PAGE_ENTRIES);
-        return request.from() == ReadRequest.NEWEST ? source.newest() : source.page(from, most, ReadRequest.PAGE_BYTES);
+        try {
+            return new Found(
+                    request.from() == ReadRequest.NEWEST
+                            ? source.newest()
+                            : source.page(from, most, ReadRequest.PAGE_BYTES),
+                    isTrimmed);
+        } catch (TrimmedException e) {
+            if (request.from() != ReadRequest.START || !source.hasGaps()) {
+                throw e;
+            }
+            return find(source, request, e.start(), true);
+        }
     }
 
-    private Excerpt excerpt(EntrySource source, ReadRequest request, Page first) {
+    private Excerpt excerpt(EntrySource source, ReadRequest request, Found found) {
+        Page first = found.page();
         long end = source.end();
-        boolean isAll = request.from() == ReadRequest.NEWEST
-                || source.hasGaps() && (request.isPage() || first.entries().isEmpty());
+        boolean isAll = request.from() == ReadRequest.NEWEST || source.hasGaps() && request.isPage();
         long left = isAll ? 0 : request.limit() - first.entries().size();
         long until = source.endAfter(first.next(), left, end);
         long enoughBytes = request.isPage() ? ReadRequest.PAGE_BYTES : Long.MAX_VALUE;
-        return new Excerpt(log, source, first, until, enoughBytes, source.hasGaps() ? until : end, committed.get());
+        return new Excerpt(
+                log,
+                source,
+                first,
+                until,
+                enoughBytes,
+                source.hasGaps() ? until : end,
+                found.isTrimmed(),
+                committed.get());
     }
 }

@@ -10,7 +10,7 @@ package io.replicatedlog.reading;
  */
 public record ReadRequest(long from, long limit, boolean isPage, long waitMs) {
 
-    /** The start of the log. */
+    /** The first entry that is not trimmed. */
     public static final long START = -1;
 
     /** Skips all entries that are there. */

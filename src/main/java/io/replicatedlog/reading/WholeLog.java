@@ -27,8 +27,8 @@ public record WholeLog(Log log, WaitingReaders readers, ReadLevel level) impleme
     }
 
     @Override
-    public Page newest() {
-        return page(Math.max(log.start(), end() - 1), 1, 1);
+    public long first() {
+        return log.start();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.replicatedlog.runtime;
 
+import io.replicatedlog.log.RecordFormat;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -87,11 +88,12 @@ public final class NodeConfigReader {
                 number("REQUEST_TIMEOUT_MILLISECONDS", 2_000, 10, 600_000),
                 number("HEALTHCHECK_PERIOD_MILLISECOND", 500, 10, 600_000),
                 storage,
+                number("replicatedlog.record-version", RecordFormat.VERSION, 1, RecordFormat.VERSION),
                 recoveryAnswers(most),
                 access,
                 warmsUp(),
                 testingApi(),
-                bounds(electionTimeoutMs));
+                bounds(electionTimeoutMs, storage));
     }
 
     /** The members, if every node has the same list. */
@@ -151,7 +153,7 @@ public final class NodeConfigReader {
         };
     }
 
-    private NodeConfig.Bounds bounds(int electionTimeoutMs) {
+    private NodeConfig.Bounds bounds(int electionTimeoutMs, StorageConfig storage) {
         int maxMessageBytes = inHeap(
                 "replicatedlog.max-message-bytes",
                 MIB,
@@ -191,7 +193,12 @@ public final class NodeConfigReader {
                 number("replicatedlog.max-readers", 10_000, 1, 1_000_000),
                 number("replicatedlog.max-read-wait-ms", 60_000, 1, 3_600_000),
                 number("replicatedlog.max-subscribers", 10_000, 1, 100_000),
-                number("replicatedlog.max-streams", 100_000, 1, 10_000_000),
+                // Without files, the names of streams are on the heap.
+                number(
+                        "replicatedlog.max-streams",
+                        storage.directory().isPresent() ? Integer.MAX_VALUE : 100_000,
+                        1,
+                        Integer.MAX_VALUE),
                 number("HTTP_MAX_CONNECTIONS", 25_000, 1, 1_280_000));
     }
 

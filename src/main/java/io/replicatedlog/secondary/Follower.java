@@ -171,6 +171,9 @@ final class Follower {
             committed.startOver();
         }
         boolean isNew = epochGuard.follow(Caller.of(batch), log.end());
+        if (batch.recordVersion() > store.load().recordVersion()) {
+            store.update(identity -> identity.withRecords(batch.recordVersion()));
+        }
         listener.follows(batch);
         if (isNew) {
             startOver();

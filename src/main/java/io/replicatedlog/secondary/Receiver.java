@@ -24,6 +24,7 @@ public final class Receiver {
     private final Supplier<Replica.Status> status;
     private final Runnable moved;
     private final Predicate<Epoch> offersToReplace;
+    private final int recordVersion;
     private final Clock clock;
     private final AtomicLong calls = new AtomicLong();
 
@@ -35,8 +36,10 @@ public final class Receiver {
     /**
      * @param moved run when readers may see more entries
      * @param offersToReplace whether this node offers to replace the primary of an epoch
+     * @param recordVersion the highest version of records that this node agrees to
      */
-    public Receiver(Replica replica, Runnable moved, Predicate<Epoch> offersToReplace, Clock clock) {
+    public Receiver(Replica replica, Runnable moved, Predicate<Epoch> offersToReplace, int recordVersion, Clock clock) {
+        this.recordVersion = recordVersion;
         this.offersToReplace = offersToReplace;
         this.follower = replica.follower();
         this.status = replica::status;
@@ -62,7 +65,7 @@ public final class Receiver {
             LOG.info("Following primary " + batch.primary() + " in " + batch.currentEpoch() + ", from offset "
                     + before.end() + " on");
         }
-        return offersToReplace.test(batch.currentEpoch()) ? acknowledgement.offeringToLead() : acknowledgement;
+        return acknowledgement.with(offersToReplace.test(batch.currentEpoch()), recordVersion);
     }
 
     /** As {@link Follower#receive(Optional, List)}. */

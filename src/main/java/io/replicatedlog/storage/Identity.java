@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *     in a log that has had the node as a member since it was created: otherwise it may be an old node that has lost
  *     its storage
  * @param members of that log; empty until a primary has sent them
+ * @param recordVersion the version of records that this storage may have; never falls
  */
 public record Identity(
         UUID node,
@@ -36,11 +37,13 @@ public record Identity(
         long committed,
         long matched,
         boolean isComplete,
-        Optional<Members> members) {
+        Optional<Members> members,
+        int recordVersion) {
 
     /** The identity of a new storage. */
     public static Identity create(UUID node) {
-        return new Identity(node, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0, false, Optional.empty());
+        return new Identity(
+                node, Optional.empty(), Optional.empty(), Optional.empty(), 0, 0, false, Optional.empty(), 1);
     }
 
     /**
@@ -88,22 +91,46 @@ public record Identity(
     }
 
     public Identity voted(Vote given) {
-        return new Identity(node, Optional.of(given), currentEpoch, primary, committed, matched, isComplete, members);
+        return new Identity(
+                node,
+                Optional.of(given),
+                currentEpoch,
+                primary,
+                committed,
+                matched,
+                isComplete,
+                members,
+                recordVersion);
     }
 
     /** Marks that the log may lack acknowledged entries. */
     public Identity incomplete() {
-        return new Identity(node, vote, currentEpoch, primary, committed, matched, false, members);
+        return new Identity(node, vote, currentEpoch, primary, committed, matched, false, members, recordVersion);
     }
 
     /** Marks that the log holds all acknowledged entries again. */
     public Identity complete() {
-        return new Identity(node, vote, currentEpoch, primary, committed, matched, true, members);
+        return new Identity(node, vote, currentEpoch, primary, committed, matched, true, members, recordVersion);
+    }
+
+    /** Raises the version of records; a lower one changes nothing. */
+    public Identity withRecords(int version) {
+        int highest = Math.max(recordVersion, version);
+        return new Identity(node, vote, currentEpoch, primary, committed, matched, isComplete, members, highest);
     }
 
     /** Raises the committed offset; a lower one changes nothing. */
     public Identity committed(long more) {
-        return new Identity(node, vote, currentEpoch, primary, Math.max(committed, more), matched, isComplete, members);
+        return new Identity(
+                node,
+                vote,
+                currentEpoch,
+                primary,
+                Math.max(committed, more),
+                matched,
+                isComplete,
+                members,
+                recordVersion);
     }
 
     /**
@@ -112,7 +139,7 @@ public record Identity(
      */
     public Identity matchedEpoch() {
         long epoch = currentEpoch.orElseThrow().number();
-        return new Identity(node, vote, currentEpoch, primary, committed, epoch, isComplete, members);
+        return new Identity(node, vote, currentEpoch, primary, committed, epoch, isComplete, members, recordVersion);
     }
 
     /**
@@ -136,12 +163,14 @@ public record Identity(
                 isSameLog ? committed : 0,
                 isSameLog ? matched : 0,
                 isSameLog ? isComplete : known.filter(list -> list.lists(node)).isPresent(),
-                known);
+                known,
+                recordVersion);
     }
 
     /** Replaces the members, after this node has changed them as the primary. */
     public Identity changed(Members next) {
-        return new Identity(node, vote, currentEpoch, primary, committed, matched, isComplete, Optional.of(next));
+        return new Identity(
+                node, vote, currentEpoch, primary, committed, matched, isComplete, Optional.of(next), recordVersion);
     }
 
     /** Starts this epoch with this node as the primary; the epoch is not established yet. */
@@ -152,7 +181,7 @@ public record Identity(
 
     /** Follows this epoch with a log that was emptied on purpose. The node has acknowledged nothing in it yet. */
     public Identity emptied(Epoch next) {
-        return new Identity(node, vote, Optional.of(next), Optional.empty(), 0, 0, true, members);
+        return new Identity(node, vote, Optional.of(next), Optional.empty(), 0, 0, true, members, recordVersion);
     }
 
     /**

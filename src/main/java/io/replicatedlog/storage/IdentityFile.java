@@ -29,6 +29,9 @@ public final class IdentityFile implements IdentityStore {
 
     private static final String HEADING = "replicated-log identity 5";
 
+    /** The same lines, for a storage with records of version 2. Releases that would misread those refuse this file. */
+    private static final String HEADING_WITH_RECORDS_2 = "replicated-log identity 6";
+
     private final Disk disk;
     private volatile Identity identity;
 
@@ -124,7 +127,7 @@ public final class IdentityFile implements IdentityStore {
         components.put("matched", Long.toString(identity.matched()));
         components.put("complete", Boolean.toString(identity.isComplete()));
         identity.members().ifPresent(members -> components.put("members", members.text()));
-        return CheckedText.encode(HEADING + "\n"
+        return CheckedText.encode((identity.recordVersion() == 1 ? HEADING : HEADING_WITH_RECORDS_2) + "\n"
                 + components.entrySet().stream()
                         .map(component -> component.getKey() + " " + component.getValue() + "\n")
                         .collect(joining()));
@@ -132,7 +135,7 @@ public final class IdentityFile implements IdentityStore {
 
     private static Identity decode(byte[] content, Disk disk) {
         String lines = CheckedText.decode(content)
-                .filter(text -> text.startsWith(HEADING))
+                .filter(text -> text.startsWith(HEADING) || text.startsWith(HEADING_WITH_RECORDS_2))
                 .orElseThrow(() -> damaged(disk, "is damaged or has an unknown version"));
         Map<String, String> components = new LinkedHashMap<>();
         lines.substring(HEADING.length())
@@ -152,7 +155,8 @@ public final class IdentityFile implements IdentityStore {
                 Long.parseLong(components.get("committed")),
                 Long.parseLong(components.get("matched")),
                 Boolean.parseBoolean(components.get("complete")),
-                Optional.ofNullable(components.get("members")).map(Members::parse));
+                Optional.ofNullable(components.get("members")).map(Members::parse),
+                lines.startsWith(HEADING) ? 1 : 2);
     }
 
     private static StorageException damaged(Disk disk, String what) {

@@ -155,7 +155,7 @@ public final class Storage implements AutoCloseable {
         return files.<Note>map(opened -> new NoteFile(opened.disk(), name)).orElseGet(Note::inMemory);
     }
 
-    /** The disk of the log, for files that are derived from it; empty for a log in memory. */
+    /** The disk of the log, for other files beside it; empty for a log in memory. */
     public Optional<Disk> disk() {
         return files.map(Files::disk);
     }

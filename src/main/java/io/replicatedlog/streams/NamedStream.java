@@ -22,10 +22,10 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
 
     @Override
     public Page page(long from, int most, long enoughBytes) {
-        long end = index.extend();
+        long end = index.catchUp();
         long start = log.start();
         requireKept(from);
-        long[] offsets = index.between(name, Math.max(from, start), end, most);
+        long[] offsets = between(Math.max(from, start), end, most);
         if (log.start() > start) {
             requireKept(from); // entries that were trimmed meanwhile may be missing
         }
@@ -36,7 +36,7 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
             if (one.isEmpty()) {
                 return new Page(entries, offset, bytes); // the log was replaced
             }
-            entries.add(one.iterator().next());
+            entries.add(one.entryAt(offset));
             bytes += one.messageSizeAt(offset);
             if (bytes >= enoughBytes || entries.size() == most) {
                 return new Page(entries, offset + 1, bytes);
@@ -45,19 +45,34 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
         return new Page(entries, Math.max(from, end), bytes);
     }
 
+    private long[] between(long from, long until, int most) {
+        return index.ask(until, runs -> runs.between(name, from, until, most));
+    }
+
     /** Checks that no entry of this stream from an offset on was trimmed. */
     private void requireKept(long from) {
-        if (index.mayLack(name, from)) {
+        if (index.lacks(name, from)) {
             long start = log.start();
             throw new TrimmedException(from, start, log.epochBefore(start));
         }
     }
 
+    /** From 0, a reader learns whether the stream has lost its first entries. */
+    @Override
+    public long first() {
+        return 0;
+    }
+
+    @Override
+    public boolean knowsNewest() {
+        return true;
+    }
+
     @Override
     public Page newest() {
-        long end = index.extend();
-        long last = index.last(name);
-        if (!index.isKnown(name) || last < log.start()) {
+        long end = index.catchUp();
+        long last = index.ask(end, runs -> runs.last(name));
+        if (last < log.start()) {
             return new Page(List.of(), end, 0);
         }
         try {
@@ -81,13 +96,13 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
         if (count == 0) {
             return from;
         }
-        long known = Math.max(from, Math.min(end, index.extend()));
+        long known = Math.max(from, Math.min(end, index.catchUp()));
         if (count > known - from) {
             return known;
         }
         long next = from;
         for (long left = count; left > 0; ) {
-            long[] offsets = index.between(name, next, known, (int) Math.min(left, LogPages.PAGE_ENTRIES));
+            long[] offsets = between(next, known, (int) Math.min(left, LogPages.PAGE_ENTRIES));
             if (offsets.length == 0) {
                 return known;
             }
@@ -100,7 +115,7 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
     @Override
     public CompletableFuture<Void> await(long from) {
         CompletableFuture<Void> future = readers.await(name, from, extendIndex);
-        if (index.isKnown(name) && index.last(name) >= from) { // arrived before this reader was registered
+        if (index.announced() > from) { // an entry may have arrived before this reader was registered
             future.complete(null);
         } else {
             extendIndex.run();

@@ -1,141 +1,226 @@
 package io.replicatedlog.streams;
 
 import static java.util.logging.Level.FINE;
+import static java.util.logging.Level.WARNING;
 
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.Progress;
 import io.replicatedlog.runtime.WakeableTask;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
  * The streams of this node's log: entries that carry the same name, in the order of the log. Only committed entries count.
  *
- * <p>Keeps their index up to date. Thread-safe.
+ * <p>Keeps their index up to date with two tasks: one extends the index, the other saves and sweeps it. Thread-safe.
  */
 public final class NamedStreams {
 
     private static final Logger LOG = Logger.getLogger(NamedStreams.class.getName());
 
-    /** The offsets that are kept in memory before they go to a file. */
-    private static final int PART_ENTRIES = 1 << 20;
-
-    /** The entries that can be read while others wait. */
+    /** Appends to streams wait for the index if it lacks more entries, so that it keeps up with them. */
     private static final int FEW_ENTRIES = 100_000;
 
+    /** Building the index is logged from its start if it lacks more entries. */
+    private static final int MANY_ENTRIES = 250_000;
+
+    private final Source source;
     private final Log log;
+    private final SortedStore store;
     private final StreamIndex index;
-    private final WaitingReaders readers;
+    private final IndexSweeps sweeps;
+    private final Clock clock;
+    private final Progress building = new Progress("entries", 0);
+    private final WakeableTask extending;
+    private final WakeableTask upkeep;
+
+    /** One object, by which waiting readers share their check. */
     private final Runnable extendIndex;
 
+    private volatile boolean isClosed;
+
+    /** The last failure of a task that was logged. */
+    private volatile String failure = "";
+
     /**
+     * The log whose streams these are.
+     *
      * @param readers where readers of streams wait; knows the end of the committed entries
-     * @param logId the id of the log; empty while it is unknown
-     * @param disk for the index of older entries; empty for a log in memory
-     * @param maxStreams above this number, new names are refused
-     * @param executor may wait for the disk
+     * @param logId empty while it is unknown
+     * @param recordsNamePrevious whether new records name the previous entry of their stream. Until then the index is not
+     *     swept: only it can tell that a stream is new
      */
-    public NamedStreams(
-            Log log,
-            WaitingReaders readers,
-            Supplier<Optional<UUID>> logId,
-            Optional<Disk> disk,
-            int maxStreams,
-            Executor executor) {
-        this.log = log;
-        this.readers = readers;
+    public record Source(
+            Log log, WaitingReaders readers, Supplier<Optional<UUID>> logId, BooleanSupplier recordsNamePrevious) {
+
+        long committedEnd() {
+            return readers.end(ReadLevel.COMMITTED);
+        }
+    }
+
+    /** @param executor may wait for the disk */
+    public NamedStreams(Source source, SortedStore store, IndexLimits limits, Clock clock, Executor executor) {
+        this.source = source;
+        this.log = source.log();
+        this.store = store;
+        this.clock = clock;
+        WaitingReaders readers = source.readers();
         this.index = new StreamIndex(
                 log,
-                () -> readers.end(ReadLevel.COMMITTED),
-                logId,
-                disk,
-                new StreamIndex.Limits(maxStreams, PART_ENTRIES),
+                source::committedEnd,
+                source.logId(),
+                store,
+                limits,
                 (name, offset) -> readers.reached(name, offset + 1));
-        this.extendIndex = new WakeableTask(executor, this::follow)::wake;
+        this.sweeps = new IndexSweeps(log, index, store, limits, clock);
+        this.extending = new WakeableTask(executor, () -> attempt(this::extend));
+        this.upkeep = new WakeableTask(executor, () -> attempt(this::saveAndSweep));
+        this.extendIndex = extending::wake;
     }
 
-    /**
-     * Reads the names of new committed entries, unless another thread is doing that. Call it regularly, so that little is left when
-     * somebody asks.
-     */
+    /** Starts both tasks. Call it regularly, so that little is left to read when a request needs the index. */
     public void follow() {
+        extending.wake();
+        upkeep.wake();
+    }
+
+    private void extend() {
+        long wanted = source.committedEnd();
+        boolean isLong = false;
+        while (!isClosed && index.extend(wanted)) {
+            if (!isLong && wanted - index.announced() > MANY_ENTRIES) {
+                isLong = true;
+                LOG.info("Building the index of streams: " + (wanted - index.announced()) + " entries left");
+            }
+            if (building.update(clock.nowMs(), wanted - index.announced())) {
+                isLong = true;
+                LOG.info("Building the index of streams: " + building.describe());
+            }
+        }
+        building.update(clock.nowMs(), 0);
+        if (isLong && !isClosed) {
+            LOG.info("The index of streams is built up to offset " + wanted + ": " + count() + " streams");
+        }
+    }
+
+    private void saveAndSweep() {
+        index.save();
+        if (source.recordsNamePrevious().getAsBoolean()) {
+            sweeps.run();
+        }
+    }
+
+    /** Runs a step that a later call repeats if it fails. */
+    private void attempt(Runnable step) {
         try {
-            index.tryExtend();
-        } catch (StorageException e) {
-            LOG.log(
-                    FINE,
-                    "The streams of new entries are not known yet; the node reports the failure of its storage",
-                    e);
+            step.run();
+        } catch (IndexBehindException e) {
+            LOG.log(FINE, "The index of streams is behind", e);
+        } catch (StorageException | DamagedStoreException e) {
+            boolean isNew = !isClosed && !failure.equals(e.getMessage());
+            failure = e.getMessage();
+            LOG.log(isNew ? WARNING : FINE, () -> "The index of streams is not up to date: " + e.getMessage());
         }
     }
 
     /**
-     * As {@link #follow}, if that takes a moment only. Call it before entries are trimmed: otherwise a reader of a quiet stream could not be
-     * told later that it has missed nothing.
+     * Brings the index up to date, if that takes a moment only. Call it before entries are trimmed: otherwise a reader of a
+     * quiet stream could not be told later that it has missed nothing.
      */
     public void beforeTrim() {
-        if (readers.end(ReadLevel.COMMITTED) - index.end() <= FEW_ENTRIES) {
-            follow();
+        if (source.committedEnd() - index.announced() <= FEW_ENTRIES) {
+            attempt(() -> {
+                index.catchUp();
+                index.save();
+            });
         }
-    }
-
-    /** Calls {@link #follow} soon, on another thread. */
-    public void wake() {
-        extendIndex.run();
     }
 
     /** One stream, to read or follow it. An unknown stream is empty. */
     public EntrySource named(String name) {
-        return new NamedStream(name, log, index, readers, extendIndex);
+        return new NamedStream(name, log, index, source.readers(), extendIndex);
+    }
+
+    /** All streams whose names start with a prefix, to read or follow them. */
+    public EntrySource withPrefix(String prefix) {
+        return new StreamsWithPrefix(prefix, log, source.readers());
     }
 
     /** Lists streams with entries, in the order of their names, after the name {@code after}. */
     public List<StreamSummary> list(String prefix, String after, int most) {
-        index.extend();
-        return index.list(prefix, after, most);
+        long end = index.catchUp();
+        return index.ask(end, runs -> runs.list(prefix, after, most, log.start(), end));
     }
 
-    /** Closes the files. */
+    /** Closes the store. The next start reads the entries that were not saved from the log. */
     public void close() {
-        index.close();
+        isClosed = true;
+        store.close();
     }
 
     // --- for the primary
 
-    /** As {@link #follow}, but waits for another thread that is doing that, and reports a failure of the storage. */
-    public void catchUp() {
-        index.extend();
+    /**
+     * Looks up the last entry of streams; may wait for the disk.
+     *
+     * @param needed the result is of use only if it reaches this offset
+     * @return {@link LastOffsets#UNKNOWN} while the index is being built, or cannot be read
+     */
+    public LastOffsets lookUp(Set<String> names, long needed) {
+        try {
+            if (knownEnd() < Math.max(needed, source.committedEnd() - FEW_ENTRIES)) {
+                index.catchUp();
+            }
+            return index.ask(
+                    0,
+                    runs -> index.state()
+                            .map(state -> lookUp(names, runs, state))
+                            .orElse(LastOffsets.UNKNOWN));
+        } catch (IndexBehindException | StorageException e) {
+            LOG.log(FINE, "The last entries of streams are unknown", e);
+            return LastOffsets.UNKNOWN;
+        }
     }
 
-    /** All committed entries below this offset are known by their streams; -1 while the streams are those of a replaced log. */
+    private static LastOffsets lookUp(Set<String> names, StreamRuns runs, IndexState state) {
+        Map<String, Long> found = new HashMap<>();
+        for (String name : names) {
+            long last = runs.last(name);
+            if (last >= 0) {
+                found.put(name, last);
+            }
+        }
+        return new LastOffsets(state.end(), state.streams(), found);
+    }
+
+    /** The index has all committed entries below this offset; -1 while it is not of this log. Does not wait. */
     public long knownEnd() {
-        return index.end();
+        return index.state().map(IndexState::end).orElse(-1L);
     }
 
-    /** The last committed entry of a stream that is known; for an unknown stream, an offset above which it has no entry. */
-    public long lastKnown(String name) {
-        return index.last(name);
-    }
-
-    public boolean isKnown(String name) {
-        return index.isKnown(name);
-    }
-
-    /** Forgets the names of streams whose entries are all trimmed. */
+    /** Forgets the streams whose entries are all trimmed, without delay; may wait for the disk. */
     public void forgetTrimmed() {
-        index.forgetTrimmed();
+        long start = log.start();
+        if (index.state().filter(state -> state.sweptTo() < start).isPresent()) {
+            attempt(() -> index.sweep(start));
+        }
     }
 
-    /** The number of names that are kept in memory. */
-    public int count() {
-        return index.count();
+    /** The number of names in the index. Until a sweep, it includes streams whose entries are all trimmed. */
+    public long count() {
+        return index.state().map(IndexState::streams).orElse(0L);
     }
 }

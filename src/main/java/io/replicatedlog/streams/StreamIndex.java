@@ -1,587 +1,305 @@
 package io.replicatedlog.streams;
 
-import static java.util.logging.Level.WARNING;
-
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.LogPages;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
 
 /**
- * The offsets of all committed entries by their stream. The newest offsets are in memory; older ones are in {@link StreamPart}s, if the
- * log is in files. The names, with the first and the last offset of each, are always in memory.
+ * Keeps the {@link StreamRuns} equal to the committed entries of the log. An index that is missing, damaged or of another
+ * log is built again. Methods throw a {@link StorageException} if the log or the store cannot be used.
  *
- * <p>Thread-safe. One thread at a time reads the log or writes a part, and holds no lock that others need meanwhile. Everything else is
- * guarded by the monitor.
+ * <p>Thread-safe. Changes are made in short steps under {@link #changing}. Questions do not wait for them, except while
+ * the store is cleared.
  */
 final class StreamIndex {
 
     private static final Logger LOG = Logger.getLogger(StreamIndex.class.getName());
 
-    /** The number of bytes of records after which a part is written, so that a restart reads no more of the log again. */
-    private static final long PART_BYTES = 256L << 20;
+    /** An index without streams is saved after this many bytes of records, so that a restart reads no more again. */
+    private static final long SAVE_BYTES = 256L << 20;
+
+    private static final int SWEEP_STEP_VALUES = 2_000;
+    private static final UUID NO_LOG = new UUID(0, 0);
 
     private final Log log;
     private final LongSupplier committedEnd;
     private final Supplier<Optional<UUID>> logId;
-
-    /** Empty for a log in memory. */
-    private final Optional<StreamFiles> files;
-
-    private final Limits limits;
+    private final BufferedStore store;
+    private final StreamRuns runs;
+    private final IndexLimits limits;
     private final ObjLongConsumer<String> arrivals;
 
-    /** Held by the thread that extends the index. */
-    private final ReentrantLock extending = new ReentrantLock();
+    /** Fair, so that a request does not wait for all steps of another thread. */
+    private final Lock changing = new ReentrantLock(true);
 
-    /** Written under {@link #extending}. */
-    private boolean hasFailed;
+    private final ReadWriteLock clearing = new ReentrantReadWriteLock();
 
-    private volatile boolean isLoaded;
-    private volatile boolean isClosed;
+    /** Written after the runs that it counts; {@code null} until the store is read, and while it is cleared. */
+    private volatile IndexState state;
 
-    /** Read without a lock; changed under the monitor. */
-    private final Map<String, KnownStream> streams = new ConcurrentHashMap<>();
+    /** The entries below were passed to {@link #arrivals}. After a restart the store can be ahead of this offset. */
+    private volatile long announced;
 
-    /** The names of all streams. Guarded by the monitor, as everything below. */
-    private final TreeSet<String> names = new TreeSet<>();
+    private volatile boolean isDamaged;
 
-    /** In the order of the log, without gaps; each one is immutable. */
-    private List<StreamPart> parts = List.of();
+    /** Guarded by {@link #changing}. */
+    private long unsavedBytes;
 
-    private volatile UUID id = new UUID(0, 0);
-
-    /** The entries in {@code [recentFrom, end)} are in memory. */
-    private long recentFrom;
-
-    /** Written after the streams below it: the primary reads both without a lock, to check conditions. */
-    private volatile long end;
-
-    private long epoch;
-    private int recentEntries;
-    private long recentBytes;
-
-    /** Trimmed entries below this offset may have been in any stream. */
-    private long knownFrom;
-
-    /** A stream that is not known has no entry above this offset. */
-    private volatile long forgotten = -1;
-
-    /** The start of the log when trimmed streams were last removed. */
-    private long sweptTo;
-
-    private static final class KnownStream {
-        private final long first;
-        private volatile long last;
-
-        /** The last offset in parts that were deleted; -1 for none. */
-        private long deleted = -1;
-
-        private final Offsets recent = new Offsets();
-
-        private KnownStream(long first) {
-            this.first = first;
-            this.last = first;
-        }
-    }
-
-    /**
-     * Limits of memory.
-     *
-     * @param streams the number of names above which trimmed streams are forgotten
-     * @param partEntries the number of offsets after which a part is written
-     */
-    record Limits(int streams, int partEntries) {}
+    /** The failure of the last attempt to save; {@code null} after a success. Guarded by {@link #changing}. */
+    private StorageException unwritable;
 
     /**
      * @param committedEnd the end of the committed entries of this node
      * @param logId the id of the log; empty while it is unknown
-     * @param disk for parts; empty to keep all offsets in memory
      * @param arrivals receives each new entry of a stream, in order
      */
     StreamIndex(
             Log log,
             LongSupplier committedEnd,
             Supplier<Optional<UUID>> logId,
-            Optional<Disk> disk,
-            Limits limits,
+            SortedStore store,
+            IndexLimits limits,
             ObjLongConsumer<String> arrivals) {
         this.log = log;
         this.committedEnd = committedEnd;
         this.logId = logId;
-        this.files = disk.map(directory -> new StreamFiles(directory, log));
+        this.store = new BufferedStore(store);
+        this.runs = new StreamRuns(this.store, limits.runOffsets());
         this.limits = limits;
         this.arrivals = arrivals;
     }
 
-    /** All committed entries below this offset are in the index; -1 while it has entries of a log that was replaced. */
-    long end() {
-        boolean isReplaced = isOfReplacedLog();
-        long known = end;
-        return isReplaced && known > 0 ? -1 : known;
+    /** The state, unless the index must be read or started again first. Does not wait. */
+    Optional<IndexState> state() {
+        return Optional.ofNullable(state)
+                .filter(now -> !isDamaged && logId.get().orElse(now.logId()).equals(now.logId()));
     }
 
-    private boolean isOfReplacedLog() {
-        return logId.get().filter(now -> !now.equals(id)).isPresent();
+    /** Readers that wait for an entry below this offset have been woken. */
+    long announced() {
+        return announced;
     }
 
     /**
-     * Adds the entries that were committed since the last call; waits if another thread is doing that.
+     * Adds the entries that are committed now.
      *
-     * @return {@link #end}, at least the committed end at the time of the call, unless the log was replaced meanwhile
-     * @throws StorageException if the log cannot be read
+     * @return the end of these entries
+     * @throws IndexBehindException if they are too many for a request to wait
      */
-    long extend() {
+    long catchUp() {
         long wanted = committedEnd.getAsLong();
-        if (isCurrent(wanted)) {
-            return wanted;
-        }
-        extending.lock();
-        try {
-            return extend(wanted);
-        } finally {
-            extending.unlock();
-        }
-    }
-
-    /** As {@link #extend}, unless another thread is doing that. */
-    void tryExtend() {
-        long wanted = committedEnd.getAsLong();
-        if (!isCurrent(wanted) && extending.tryLock()) {
-            try {
-                extend(wanted);
-            } finally {
-                extending.unlock();
+        while (announced < wanted || state().filter(this::isOfLog).isEmpty()) {
+            long lag = wanted - state().map(IndexState::end).orElse(wanted);
+            if (lag > limits.maxLagEntries()) {
+                throw new IndexBehindException(lag);
+            }
+            if (!extend(wanted)) {
+                break;
             }
         }
+        return Math.min(wanted, announced);
     }
 
-    private long extend(long asked) {
+    /** Makes one step towards a committed offset; returns false if no further step is needed. */
+    boolean extend(long asked) {
+        changing.lock();
         try {
             follow();
-            long wanted = Math.min(asked, committedEnd.getAsLong()); // lower if the log was replaced meanwhile
-            while (end < wanted && !isClosed) {
-                Records page = LogPages.next(log, end, wanted);
-                if (page.isEmpty()) {
-                    break;
-                }
-                add(page);
-                if (recentEntries >= limits.partEntries() || recentBytes >= PART_BYTES) {
-                    files.ifPresent(this::writePart);
-                }
+            // The committed end is lower than before if the log was replaced.
+            Records page = LogPages.next(log, announced, Math.min(asked, committedEnd.getAsLong()));
+            if (page.end() > state.end()) {
+                makeRoom();
+                state = runs.add(page.from(state.end()), state);
+                unsavedBytes += page.sizeInBytes();
             }
-            return end;
+            announced = page.end();
+            announce(page);
+            return !page.isEmpty() && page.end() < asked;
         } catch (TrimmedException e) {
-            return end; // the next call follows the log
+            return true; // the next step follows the log
+        } catch (DamagedStoreException e) {
+            return damaged(e);
+        } finally {
+            changing.unlock();
         }
     }
 
-    private synchronized boolean isCurrent(long wanted) {
-        return isLoaded
-                && !isOfReplacedLog()
-                && end == wanted
-                && epoch == log.epochBefore(end)
-                && !hasTrimmed(log.start());
-    }
-
-    /** Returns whether the index has offsets that it can delete, because they are below the start of the log. */
-    private boolean hasTrimmed(long start) {
-        return parts.isEmpty()
-                ? files.isEmpty() && start > recentFrom
-                : parts.get(0).range().end() <= start;
-    }
-
-    /** Starts again if the log was replaced, and forgets what it has trimmed. */
-    private void follow() {
-        UUID now = logId.get().orElse(id);
-        if (!isLoaded) {
-            files.flatMap(stored -> stored.load(now)).ifPresentOrElse(this::open, () -> startOver(now));
-            isLoaded = true;
-        }
-        boolean isSame = now.equals(id) && end >= log.start() && end <= log.end() && epoch == log.epochBefore(end);
-        if (!isSame) {
-            startOver(now);
-        }
-        deleteTrimmedParts();
-    }
-
-    private void startOver(UUID now) {
-        List<StreamPart> old;
-        synchronized (this) {
-            old = parts;
-            parts = List.of();
-            recentFrom = log.start();
-            forgotten = recentFrom - 1; // before a stream becomes unknown
-            streams.clear();
-            names.clear();
-            end = recentFrom;
-            epoch = log.epochBefore(end);
-            knownFrom = end;
-            sweptTo = 0;
-            id = now;
-            recentEntries = 0;
-            recentBytes = 0;
-        }
-        files.ifPresent(stored -> old.forEach(stored::delete));
-    }
-
-    private void add(Records page) {
-        String[] named = new String[page.count()];
-        for (int i = 0; i < named.length; i++) {
-            named[i] = page.streamAt(page.first() + i);
-        }
-        synchronized (this) {
-            for (int i = 0; i < named.length; i++) {
-                if (named[i] != null) {
-                    add(named[i], page.first() + i);
-                }
-            }
-            recentBytes += page.sizeInBytes();
-            epoch = page.epochAt(page.end() - 1);
-            end = page.end();
-        }
-        for (int i = 0; i < named.length; i++) {
-            if (named[i] != null) {
-                arrivals.accept(named[i], page.first() + i);
+    private void announce(Records page) {
+        for (long offset = page.first(); offset < page.end(); offset++) {
+            String name = page.streamAt(offset);
+            if (name != null) {
+                arrivals.accept(name, offset);
             }
         }
-    }
-
-    private void add(String name, long offset) {
-        KnownStream stream = streams.get(name);
-        if (stream == null) {
-            makeRoom();
-            stream = new KnownStream(offset);
-            stream.deleted = forgotten; // it may have been known before
-            streams.put(name, stream);
-            names.add(name);
-        }
-        stream.last = offset;
-        stream.recent.add(offset);
-        recentEntries++;
     }
 
     private void makeRoom() {
-        if (streams.size() >= limits.streams()) {
-            forgetTrimmed();
+        if (store.unsaved() >= limits.bufferedValues()) {
+            trySave();
+        }
+        if (store.unsaved() >= limits.maxUnsavedValues()) {
+            throw unwritable;
         }
     }
 
-    /** Forgets the streams whose entries are all trimmed. */
-    synchronized void forgetTrimmed() {
+    /** Reads the stored state, or starts again if the index does not fit the log. */
+    private void follow() {
+        if (state == null && !isDamaged) {
+            Optional<IndexState> stored = IndexState.decode(store.get(StreamRuns.STATE));
+            announced = Math.min(stored.map(IndexState::end).orElse(0L), committedEnd.getAsLong());
+            state = stored.orElse(null);
+        }
+        if (state().filter(this::isOfLog).isEmpty()) {
+            startOver();
+        }
+        announced = Math.min(state.end(), Math.max(Math.min(announced, committedEnd.getAsLong()), log.start()));
+    }
+
+    /** Asks for the epoch first, which fails if the log is damaged and its offsets mean nothing. */
+    private boolean isOfLog(IndexState now) {
+        return now.epoch() == log.epochBefore(now.end()) && now.end() >= log.start() && now.end() <= log.end();
+    }
+
+    private void startOver() {
+        UUID id = logId.get().orElse(NO_LOG);
         long start = log.start();
-        if (start > sweptTo) {
-            sweptTo = start;
-            streams.values().removeIf(stream -> {
-                boolean isTrimmed = stream.last < start;
-                forgotten = isTrimmed ? Math.max(forgotten, stream.last) : forgotten;
-                return isTrimmed;
-            });
-            names.retainAll(streams.keySet());
-        }
-    }
-
-    // --- parts
-
-    private synchronized void open(StreamFiles.Content content) {
-        List<StreamPart> found = content.parts();
-        StreamCatalogue catalogue = content.catalogue();
-        StreamPart.Range last = found.get(found.size() - 1).range();
-        parts = List.copyOf(found);
-        id = last.log();
-        recentFrom = last.end();
-        epoch = last.epoch();
-        long first = found.get(0).range().first();
-        // Parts that were deleted after the catalogue was written are not in it.
-        knownFrom = first == catalogue.first() ? catalogue.knownFrom() : first;
-        forgotten = Math.max(catalogue.forgotten(), knownFrom - 1);
-        for (StreamCatalogue.Known known : catalogue.streams()) {
-            KnownStream stream = new KnownStream(known.first());
-            stream.last = known.last();
-            stream.deleted = known.deleted();
-            streams.put(known.name(), stream);
-            names.add(known.name());
-        }
-        end = last.end();
-    }
-
-    /** Moves the newest offsets into a file. After a failure they stay in memory, and a later call tries again. */
-    private void writePart(StreamFiles stored) {
-        Map<String, Offsets> recent = new HashMap<>();
-        StreamPart.Range range;
-        synchronized (this) {
-            streams.forEach((name, stream) -> {
-                if (stream.recent.count() > 0) {
-                    recent.put(name, stream.recent);
-                }
-            });
-            range = new StreamPart.Range(id, recentFrom, end, epoch);
-        }
+        IndexState empty = new IndexState(id, start, log.epochBefore(start), start, start, 0);
+        clearing.writeLock().lock();
         try {
-            StreamPart written = stored.write(range, recent); // only this thread changes the offsets
-            synchronized (this) {
-                List<StreamPart> all = new ArrayList<>(parts);
-                all.add(written);
-                parts = List.copyOf(all);
-                recent.values().forEach(Offsets::clear);
-                recentFrom = end;
-            }
-            stored.write(catalogue());
-            hasFailed = false;
-        } catch (IOException e) {
-            if (!hasFailed) {
-                LOG.log(WARNING, "Cannot write the index of streams; it stays in memory: " + e.getMessage());
-            }
-            hasFailed = true;
-        }
-        recentEntries = 0;
-        recentBytes = 0;
-    }
-
-    private synchronized StreamCatalogue catalogue() {
-        List<StreamCatalogue.Known> known = new ArrayList<>(streams.size());
-        streams.forEach((name, stream) ->
-                known.add(new StreamCatalogue.Known(name, stream.first, stream.last, stream.deleted)));
-        return new StreamCatalogue(id, parts.get(0).range().first(), recentFrom, knownFrom, forgotten, known);
-    }
-
-    private void deleteTrimmedParts() {
-        long start = log.start();
-        List<StreamPart> trimmed =
-                parts.stream().filter(part -> part.range().end() <= start).toList();
-        if (!trimmed.isEmpty()) {
-            trimmed.forEach(this::rememberLast);
-            synchronized (this) {
-                parts = List.copyOf(parts.subList(trimmed.size(), parts.size()));
-            }
-            trimmed.forEach(files.orElseThrow()::delete);
-        }
-        if (files.isEmpty() && start > recentFrom) {
-            synchronized (this) {
-                streams.values().forEach(stream -> {
-                    int gone = stream.recent.below(start);
-                    stream.deleted = gone > 0 ? stream.recent.get(gone - 1) : stream.deleted;
-                    stream.recent.removeBelow(start);
-                });
-                recentFrom = start;
-            }
-        }
-    }
-
-    private void rememberLast(StreamPart part) {
-        try {
-            List<StreamSummary> content = part.summaries();
-            synchronized (this) {
-                content.forEach(one -> {
-                    KnownStream stream = streams.get(one.name());
-                    if (stream != null) {
-                        stream.deleted = Math.max(stream.deleted, one.last());
-                    }
-                });
-            }
-        } catch (IOException e) {
-            forgetBelow(part.range().end());
-        }
-    }
-
-    /** Gives up the streams of trimmed entries below this offset, whose part is damaged. */
-    private synchronized void forgetBelow(long offset) {
-        knownFrom = Math.max(knownFrom, offset);
-    }
-
-    /**
-     * Replaces a part that could not be read with one that is built from the log. The caller holds {@link #extending}.
-     *
-     * @return empty if its entries are trimmed
-     */
-    private Optional<StreamPart> rebuild(StreamPart damaged, IOException cause) throws IOException {
-        StreamPart.Range range = damaged.range();
-        while (!isClosed) {
-            follow();
-            if (!range.log().equals(id)) {
-                throw new IOException("the log was replaced", cause);
-            }
-            if (range.end() <= log.start()) {
-                return Optional.empty();
-            }
-            StreamPart current = parts.stream()
-                    .filter(part -> part.range().end() == range.end())
-                    .findAny()
-                    .orElseThrow(() -> cause);
-            if (!current.equals(damaged)) {
-                return Optional.of(current);
-            }
-            files.orElseThrow().rebuild(damaged, cause).ifPresent(rebuilt -> replace(damaged, rebuilt));
-        }
-        throw cause;
-    }
-
-    private synchronized void replace(StreamPart damaged, StreamPart rebuilt) {
-        parts = parts.stream()
-                .map(part -> part.equals(damaged) ? rebuilt : part)
-                .toList();
-        if (rebuilt.range().first() > damaged.range().first()) {
-            forgetBelow(rebuilt.range().first());
-        }
-    }
-
-    // --- questions
-
-    /** The number of names that are known. */
-    int count() {
-        return streams.size();
-    }
-
-    boolean isKnown(String name) {
-        return streams.containsKey(name);
-    }
-
-    /** The last entry of a stream; for a stream that is not known, an offset above which it has no entry. */
-    long last(String name) {
-        KnownStream stream = streams.get(name);
-        return stream == null ? forgotten : stream.last;
-    }
-
-    /**
-     * The offsets of a stream in {@code [from, until)}, at most {@code most}.
-     *
-     * @throws StorageException if they cannot be read
-     */
-    long[] between(String name, long from, long until, int most) {
-        List<StreamPart> older;
-        long[] recent;
-        synchronized (this) {
-            KnownStream stream = streams.get(name);
-            if (stream == null || stream.last < from) {
-                return new long[0];
-            }
-            long first = Math.max(from, stream.first);
-            older = parts.stream()
-                    .filter(part -> part.range().end() > first && part.range().first() < until)
-                    .toList();
-            recent = stream.recent.between(from, until, most);
-        }
-        Offsets all = new Offsets();
-        for (int i = 0; i < older.size() && all.count() < most; i++) {
-            for (long offset : between(older.get(i), name, from, until, most - all.count())) {
-                all.add(offset);
-            }
-        }
-        for (int i = 0; i < recent.length && all.count() < most; i++) {
-            all.add(recent[i]);
-        }
-        return all.between(from, until, most);
-    }
-
-    private long[] between(StreamPart part, String name, long from, long until, int most) {
-        try {
-            return part.between(name, from, until, most);
-        } catch (IOException damage) {
-            extending.lock();
-            try {
-                Optional<StreamPart> rebuilt = rebuild(part, damage);
-                return rebuilt.isPresent() ? rebuilt.get().between(name, from, until, most) : new long[0];
-            } catch (IOException e) {
-                throw StorageException.failed("The index of streams can be neither read nor rebuilt", e);
-            } finally {
-                extending.unlock();
-            }
-        }
-    }
-
-    /** For all entries from this offset on, it is known whether they were in a stream, also after they were trimmed. */
-    synchronized long knownFrom() {
-        return knownFrom;
-    }
-
-    /** Returns whether a stream may have had an entry at or after {@code from} that has been trimmed. */
-    boolean mayLack(String name, long from) {
-        long start = log.start();
-        if (from >= start) {
-            return false;
-        }
-        List<StreamPart> older;
-        synchronized (this) {
-            KnownStream stream = streams.get(name);
-            if (stream == null) {
-                return from <= forgotten;
-            }
-            if (stream.last < from) {
-                return false;
-            }
-            if (from < knownFrom || stream.deleted >= from || stream.recent.below(start) > stream.recent.below(from)) {
-                return true;
-            }
-            older = parts;
-        }
-        try {
-            for (StreamPart part : older) {
-                if (part.range().first() < start && part.lastBelow(name, start).orElse(-1) >= from) {
-                    return true;
-                }
-            }
-            return false;
-        } catch (IOException e) {
-            synchronized (this) {
-                if (older.equals(parts)) {
-                    forgetBelow(start);
-                    return true;
-                }
-            }
-            return mayLack(name, from); // a part was deleted meanwhile
-        }
-    }
-
-    /** Streams with entries, in the order of their names, from the first one after {@code after} with this prefix. */
-    List<StreamSummary> list(String prefix, String after, int most) {
-        long start = log.start();
-        List<StreamSummary> found = new ArrayList<>();
-        synchronized (this) {
-            String from = after.compareTo(prefix) > 0 ? after : prefix;
-            for (String name : names.tailSet(from, !from.equals(after))) {
-                if (!name.startsWith(prefix) || found.size() == most) {
-                    break;
-                }
-                KnownStream stream = streams.get(name);
-                if (stream.last >= start) {
-                    found.add(new StreamSummary(name, stream.first, stream.last));
-                }
-            }
-        }
-        return found.stream()
-                .flatMap(one -> one.first() >= start
-                        ? Stream.of(one)
-                        : LongStream.of(between(one.name(), start, Long.MAX_VALUE, 1))
-                                .mapToObj(first -> new StreamSummary(one.name(), first, one.last())))
-                .toList();
-    }
-
-    /** Closes all files. */
-    void close() {
-        isClosed = true;
-        extending.lock();
-        try {
-            parts.forEach(StreamFiles::close);
+            state = null;
+            store.clear();
+            announced = start;
+            isDamaged = false;
+            state = empty;
         } finally {
-            extending.unlock();
+            clearing.writeLock().unlock();
         }
+    }
+
+    /** @return true: the next step starts again */
+    private boolean damaged(DamagedStoreException damage) {
+        if (!isDamaged) {
+            LOG.warning("The index of streams is damaged, and is built again from the log: " + damage.getMessage());
+        }
+        isDamaged = true;
+        return true;
+    }
+
+    /**
+     * Asks the runs about the entries below an offset. Builds the index again if the question finds damage.
+     *
+     * @param end from {@link #catchUp}, or of an earlier {@link #state}
+     * @throws IndexBehindException as {@link #catchUp}
+     */
+    <T> T ask(long end, Function<StreamRuns, T> question) {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            clearing.readLock().lock();
+            try {
+                if (state().filter(now -> now.end() >= Math.min(end, committedEnd.getAsLong()))
+                        .isPresent()) {
+                    return question.apply(runs);
+                }
+            } catch (DamagedStoreException e) {
+                damaged(e);
+            } finally {
+                clearing.readLock().unlock();
+            }
+            catchUp();
+        }
+        throw StorageException.failed("The index of streams cannot be read", new IOException("it was built again"));
+    }
+
+    /** As {@link StreamRuns#lacks}, for the present start of the log. */
+    boolean lacks(String name, long from) {
+        long start = log.start();
+        return from < start && ask(start, any -> runs.lacks(name, from, start, () -> state.knownFrom()));
+    }
+
+    /** Writes the changes to the store, if that is worth it. After a failure they stay on the heap. */
+    void save() {
+        changing.lock();
+        try {
+            if (state().filter(now -> unsavedBytes >= (now.streams() > 0 ? 1 : SAVE_BYTES))
+                    .isPresent()) {
+                trySave();
+            }
+        } catch (DamagedStoreException e) {
+            damaged(e);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    private void trySave() {
+        try {
+            store.save(Map.of(StreamRuns.STATE, state.encode()));
+            unsavedBytes = 0;
+            unwritable = null;
+        } catch (StorageException e) {
+            if (unwritable == null) {
+                LOG.warning(e.getMessage() + ". New entries are indexed on the heap meanwhile, for up to "
+                        + limits.maxUnsavedValues() + " streams");
+            }
+            unwritable = e;
+        }
+    }
+
+    /** Deletes the runs that end below an offset, which is at most the start of the log. Reads the whole index. */
+    void sweep(long below) {
+        for (String from = StreamRuns.HEADS; from != null; ) {
+            changing.lock();
+            try {
+                follow();
+                from = sweep(from, Math.min(below, log.start()));
+            } catch (DamagedStoreException e) {
+                damaged(e);
+                return;
+            } finally {
+                changing.unlock();
+            }
+        }
+    }
+
+    /** @return the key of the next step; {@code null} after the last one */
+    private String sweep(String from, long below) {
+        NavigableMap<String, byte[]> values = store.scan(from, StreamRuns.STATE, SWEEP_STEP_VALUES);
+        Map<String, byte[]> changes = new HashMap<>();
+        IndexState before = state;
+        IndexState after = values.isEmpty() ? before.swept(below) : before;
+        for (Map.Entry<String, byte[]> value : values.entrySet()) {
+            long last = OffsetRun.decode(value.getValue()).last();
+            if (last < below) {
+                changes.put(value.getKey(), new byte[0]);
+                after = value.getKey().startsWith(StreamRuns.HEADS) ? after.forgetting(last) : after;
+            }
+        }
+        state = after; // first, so that a reader that misses a head knows that it may have been deleted
+        if (!changes.isEmpty()) {
+            changes.put(StreamRuns.STATE, after.encode());
+            try {
+                store.save(changes);
+            } catch (StorageException e) {
+                state = before;
+                throw e;
+            }
+        }
+        return values.isEmpty() ? null : values.lastKey() + '\0';
     }
 }

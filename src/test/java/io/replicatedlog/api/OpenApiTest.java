@@ -229,7 +229,7 @@ class OpenApiTest {
         assertDescribes("ReadIndex", WireJson.write(index), WireJson.write(index));
         assertDescribes(
                 "Acknowledgement",
-                parse(WireJson.write(new Acknowledgement(id, 4, 5, MEMBERS.map(Members::version), true))),
+                parse(WireJson.write(new Acknowledgement(id, 4, 5, MEMBERS.map(Members::version), true, 2))),
                 parse(WireJson.write(new Acknowledgement(id, 4, 0))));
     }
 

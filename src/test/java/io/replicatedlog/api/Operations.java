@@ -144,6 +144,12 @@ final class Operations {
             if (!resource.isAnnotationPresent(FromNodes.class)) {
                 problems.add(ProblemType.BAD_REQUEST); // for an unknown parameter, at least
             }
+            if (parameters().contains("header " + LogIds.HEADER)) {
+                problems.add(ProblemType.LOG_REPLACED);
+            }
+            if (resource.isAnnotationPresent(LogIds.Checked.class)) {
+                problems.add(ProblemType.NOT_READY);
+            }
             if (!consumes().isEmpty()) {
                 problems.add(ProblemType.UNSUPPORTED_MEDIA_TYPE);
             }

@@ -42,7 +42,8 @@ public final class Signatures {
                 decoders(method).filter(one -> type.isEmpty() || types(one).anyMatch(type::equals)));
         return Stream.concat(
                         Stream.of(method.getParameterAnnotations()).flatMap(Stream::of),
-                        readers.flatMap(reader -> Stream.of(reader.getAnnotations())))
+                        Stream.concat(readers, Stream.of(method.getDeclaringClass()))
+                                .flatMap(reader -> Stream.of(reader.getAnnotations())))
                 .flatMap(Signatures::parameters)
                 .distinct();
     }
@@ -60,6 +61,9 @@ public final class Signatures {
             return Stream.concat(
                     Stream.of(reads.query()).map(name -> "query " + name),
                     Stream.of(reads.headers()).map(name -> "header " + name));
+        }
+        if (annotation instanceof LogIds.Checked) {
+            return Stream.of("query " + LogIds.PARAMETER, "header " + LogIds.HEADER);
         }
         if (annotation instanceof QueryParam query) {
             return Stream.of("query " + query.value());

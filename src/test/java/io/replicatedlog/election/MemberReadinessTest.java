@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class MemberReadinessTest {
 
     private final SampleNode node = new SampleNode(Configured.PLAIN);
-    private final Receiver receiver = new Receiver(node.replica, () -> {}, epoch -> false, node.time);
+    private final Receiver receiver = new Receiver(node.replica, () -> {}, epoch -> false, 1, node.time);
     private Optional<String> storageFailure = Optional.empty();
     private final MemberReadiness readiness =
             new MemberReadiness(node.leadership, receiver, node.identity, () -> storageFailure);
@@ -74,6 +74,7 @@ class MemberReadinessTest {
                 level.node(),
                 level.primary(),
                 level.members(),
+                1,
                 level.records()));
         assertThat(readiness.obstacle().orElseThrow()).contains("not caught up");
 

@@ -139,6 +139,7 @@ final class SampleMembers {
                 own.committed(),
                 own.matched(),
                 own.isComplete(),
-                knowsALog ? Optional.of(members(members)) : Optional.empty());
+                knowsALog ? Optional.of(members(members)) : Optional.empty(),
+                1);
     }
 }

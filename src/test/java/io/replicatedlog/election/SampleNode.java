@@ -122,7 +122,7 @@ final class SampleNode {
                 committed,
                 SampleStreams.of(log, committed),
                 new PrimaryLog.Settings(
-                        self.url(), 100, new IdempotencyWindow.Limits(100, 100_000), SampleStreams.MOST),
+                        self.url(), 100, new IdempotencyWindow.Limits(100, 100_000), SampleStreams.MOST, 1),
                 time,
                 Runnable::run);
         replica = new Replica(
@@ -305,7 +305,7 @@ final class SampleNode {
 
     /** Another member sends a batch as the primary of this epoch, which started at the end of this node's log. */
     void receivesHeartbeat(int primary, long epoch) {
-        new Receiver(replica, () -> {}, any -> false, time).receive(heartbeat(primary, epoch));
+        new Receiver(replica, () -> {}, any -> false, 1, time).receive(heartbeat(primary, epoch));
     }
 
     Batch heartbeat(int primary, long epoch) {
@@ -321,6 +321,7 @@ final class SampleNode {
                 node(primary),
                 member(primary).url(),
                 Optional.empty(),
+                1,
                 Records.empty(log.end()));
     }
 

@@ -52,13 +52,15 @@ class RecordFormatTest {
     @Test
     void shouldDecodeRandomEntries() {
         Seeds.each(2_000, random -> {
+            String stream = random.nextBoolean() ? "" : "order-" + random.nextInt();
             Entry entry = new Entry(
                     Integer.MAX_VALUE + random.nextLong(1L << 60),
                     random.nextLong(Long.MAX_VALUE),
                     random.nextLong(),
                     random.nextInt(),
                     SampleRecords.text(random).replace("\0", ""),
-                    random.nextBoolean() ? "" : "order-" + random.nextInt(),
+                    stream,
+                    stream.isEmpty() ? RecordFormat.UNKNOWN_PREVIOUS : random.nextLong(-2, 1L << random.nextInt(60)),
                     SampleRecords.text(random));
 
             Records parsed = Records.parse(entry.offset(), ByteBuffer.wrap(RecordFormat.encode(entry)));

@@ -48,7 +48,7 @@ public class IdempotencyLinearizabilityTest {
             new PendingReads(0, Runnable::run),
             new CommittedOffset(0),
             SampleStreams.of(log, new CommittedOffset(0)),
-            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(3, 1_000), SampleStreams.MOST),
+            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(3, 1_000), SampleStreams.MOST, 1),
             new ManualTime(),
             reading::set);
 

@@ -47,7 +47,7 @@ class KeyReaderTest {
             new PendingReads(1, Runnable::run),
             committed,
             SampleStreams.of(new InMemoryLog(1), committed),
-            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(100_000, 1_000), SampleStreams.MOST),
+            new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(100_000, 1_000), SampleStreams.MOST, 1),
             new ManualTime(),
             background);
 

@@ -123,7 +123,8 @@ class PrimaryLogEpochTest {
                         0,
                         7,
                         false,
-                        Optional.of(MEMBERS)));
+                        Optional.of(MEMBERS),
+                        1));
         node.acknowledge(1, SEVENTH, 0);
         node.acknowledge(1, SEVENTH, 0);
         primary.establish();

@@ -76,7 +76,7 @@ final class SamplePrimary {
                 new PendingReads(MAX_READS, answers),
                 committed,
                 SampleStreams.of(log, committed),
-                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST),
+                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST, 1),
                 time,
                 Runnable::run);
     }

@@ -9,10 +9,13 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.SampleStreams;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class StreamTailsTest {
@@ -21,7 +24,7 @@ class StreamTailsTest {
 
     private final InMemoryLog log = new InMemoryLog(100_000);
     private final CommittedOffset committed = new CommittedOffset(0);
-    private final NamedStreams streams = SampleStreams.of(log, committed);
+    private final NamedStreams streams = SampleStreams.of(log, committed, new IndexLimits(8, 8, 50, 1, 0));
     private final StreamTails tails = new StreamTails(streams, MOST);
 
     @Test
@@ -75,19 +78,67 @@ class StreamTailsTest {
         assertThatThrownBy(() -> check(List.of("d", "e", "f"))).isInstanceOf(AppendRefusedException.class);
     }
 
+    @Test
+    void shouldNameThePreviousEntryOfEachMessage() {
+        append("gone", "kept");
+        committed.raise(2);
+        tails.beforeTrim();
+        log.trim(1);
+        append("open");
+
+        assertThat(previous("gone", "kept", "open", "new", "new")).containsExactly(-1L, 1L, 2L, -1L, 6L);
+        assertThatCode(() -> check("gone", 0)).doesNotThrowAnyException();
+        assertThatCode(() -> check("gone", AppendStreams.EMPTY)).doesNotThrowAnyException();
+    }
+
+    @Test
+    void shouldAcceptAppendsWithoutAConditionWhileTheIndexIsBuilt() {
+        log.append(1, 0, RecordFormat.label("", "a"), Collections.nCopies(1_100, new byte[0]));
+        committed.raise(log.end());
+        tails.start(log.end());
+
+        assertThatThrownBy(() -> check("a", log.end())).isInstanceOf(AppendRefusedException.class);
+        assertThatCode(() -> check(List.of("a"))).doesNotThrowAnyException();
+        assertThat(previous("a")).containsExactly(RecordFormat.UNKNOWN_PREVIOUS);
+    }
+
+    @Test
+    void shouldRepeatALookupWhoseGapIsNoLongerInMemory() {
+        StreamTails.Lookup early = tails.lookUp(new AppendStreams(List.of("a"), Map.of()));
+        append("a");
+        committed.raise(1);
+        streams.follow();
+        assertThat(tails.isOutdated(early)).isFalse();
+
+        append(IntStream.range(0, 1_001).mapToObj(i -> "s" + i).toArray(String[]::new));
+
+        assertThat(tails.isOutdated(early)).isTrue();
+    }
+
     private void append(String... names) {
         long first = log.end();
+        AppendStreams named = new AppendStreams(List.of(names), Map.of());
+        StreamTails.Lookup lookup = tails.lookUp(named);
         for (String name : names) {
             log.append(1, 0, RecordFormat.label("", name), List.of("message".getBytes(UTF_8)));
         }
-        tails.appended(new AppendStreams(List.of(names), Map.of()), first);
+        tails.appended(named, lookup, first);
     }
 
     private void check(String stream, long expected) {
-        tails.check(new AppendStreams(List.of(stream), Map.of(stream, expected)), log.start(), log.end());
+        check(new AppendStreams(List.of(stream), Map.of(stream, expected)));
     }
 
     private void check(List<String> names) {
-        tails.check(new AppendStreams(names, Map.of()), log.start(), log.end());
+        check(new AppendStreams(names, Map.of()));
+    }
+
+    private void check(AppendStreams named) {
+        tails.check(named, tails.lookUp(named), log.start(), log.end());
+    }
+
+    private List<Long> previous(String... names) {
+        AppendStreams named = new AppendStreams(List.of(names), Map.of());
+        return tails.previous(named, tails.lookUp(named), log.start(), log.end());
     }
 }

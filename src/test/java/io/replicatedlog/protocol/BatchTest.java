@@ -52,6 +52,7 @@ class BatchTest {
             NODE,
             URL,
             Optional.of(MEMBERS),
+            1,
             records(List.of(new Entry(5, 1, 50, "key", "f\u00fcnf"), new Entry(6, 3, 60, "", ""))));
 
     @Test
@@ -73,6 +74,7 @@ class BatchTest {
                 NODE,
                 URI.create("https://[::1]:9443"),
                 Optional.empty(),
+                1,
                 Records.empty(Long.MAX_VALUE));
 
         assertSame(Batch.decode(probe.encode()), probe);
@@ -105,6 +107,7 @@ class BatchTest {
                     node,
                     url,
                     random.nextBoolean() ? Optional.of(members) : Optional.empty(),
+                    1,
                     sent.isEmpty() ? Records.empty(first) : records(sent));
 
             assertSame(Batch.decode(sentBatch.encode()), sentBatch);
@@ -260,7 +263,7 @@ class BatchTest {
 
     private static Batch batch(Records records, long previousEpoch) {
         return new Batch(
-                EPOCH, previousEpoch, 0, 0, Long.MAX_VALUE, 0, Map.of(), 0, NODE, URL, Optional.empty(), records);
+                EPOCH, previousEpoch, 0, 0, Long.MAX_VALUE, 0, Map.of(), 0, NODE, URL, Optional.empty(), 1, records);
     }
 
     private byte[] changed(int at, byte value) {

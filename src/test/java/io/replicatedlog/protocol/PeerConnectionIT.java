@@ -190,6 +190,7 @@ class PeerConnectionIT {
                 new UUID(0, 2),
                 URI.create("http://primary:8080"),
                 Optional.empty(),
+                1,
                 log.read(0, 1, bytes));
     }
 }

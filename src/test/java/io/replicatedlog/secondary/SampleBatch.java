@@ -94,6 +94,7 @@ final class SampleBatch {
                 node,
                 url,
                 members,
+                1,
                 records);
     }
 

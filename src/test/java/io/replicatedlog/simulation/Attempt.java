@@ -12,6 +12,7 @@ import io.replicatedlog.primary.WriteQuorum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Random;
@@ -84,7 +85,11 @@ final class Attempt {
 
     /** The stream of a message, which follows from its text; {@code ""} for none. */
     static String streamOf(String message) {
-        int kind = Math.floorMod(message.hashCode(), 8);
+        int kind = Math.floorMod(message.hashCode(), 10);
+        if (kind >= 8) { // short streams, and rare ones
+            String append = message.substring(message.indexOf(':') + 1, message.indexOf('.'));
+            return kind == 8 ? "t" + Integer.parseInt(append) / 8 : "r" + Math.floorMod(message.hashCode(), 7);
+        }
         return kind < 3 ? "" : "s" + kind;
     }
 
@@ -97,6 +102,7 @@ final class Attempt {
                 hasStreams ? streams(end) : AppendStreams.NONE,
                 w,
                 expectedEnd.isPresent() ? Set.of(end + expectedEnd.getAsInt()) : Set.of(),
+                Optional.empty(),
                 SpanContext.getInvalid());
     }
 

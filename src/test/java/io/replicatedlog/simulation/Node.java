@@ -1,22 +1,14 @@
 package io.replicatedlog.simulation;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.storage.Identity;
-import io.replicatedlog.streams.StreamSummary;
 import java.net.URI;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /** A node of the product, {@link ReplicatedLogNode}, on a machine that can fail. */
 final class Node {
@@ -29,6 +21,7 @@ final class Node {
     final ReplicationInvariants replicationInvariants;
     final HeartbeatInvariants heartbeatInvariants;
     final LogInvariants logInvariants;
+    final StreamInvariants streamInvariants;
     private final UntrimmedLog untrimmedLog;
     private final NodeFactory factory;
     private final Cluster cluster;
@@ -53,6 +46,7 @@ final class Node {
         this.replicationInvariants = new ReplicationInvariants(this, run.invariants);
         this.heartbeatInvariants = new HeartbeatInvariants(this, run);
         this.logInvariants = new LogInvariants(this, cluster, run);
+        this.streamInvariants = new StreamInvariants(this, cluster.archive, run);
     }
 
     /** Starts a process if none runs. The process ends at once if its disk fails. */
@@ -100,32 +94,15 @@ final class Node {
                 List<String> committed = readable.subList(0, (int) readableEnd(ReadLevel.COMMITTED));
                 run.history().commits(machine.name, committed);
                 if (run.kind == Kind.STREAMS) {
-                    checkStreams(committed);
+                    streamInvariants.check(committed);
                 }
             }
         });
     }
 
-    /** Checks that each stream has exactly its committed entries, in their order. */
-    private void checkStreams(List<String> committed) {
-        long start = log().start();
-        Map<String, List<String>> expected = new HashMap<>();
-        for (String message : committed.subList((int) Math.min(start, committed.size()), committed.size())) {
-            expected.computeIfAbsent(Attempt.streamOf(message), any -> new ArrayList<>())
-                    .add(message);
-        }
-        expected.remove("");
-        expected.forEach((name, messages) -> assertThat(process.streams()
-                        .named(name)
-                        .page(start, Integer.MAX_VALUE, Long.MAX_VALUE)
-                        .entries())
-                .as("stream %s of %s", name, this)
-                .extracting(Entry::message)
-                .isEqualTo(messages));
-        assertThat(process.streams().list("", "", Integer.MAX_VALUE))
-                .as("the streams of %s", this)
-                .extracting(StreamSummary::name)
-                .isEqualTo(List.copyOf(new TreeSet<>(expected.keySet())));
+    /** Returns whether this node has ever agreed to records of version 2. */
+    boolean isUpgraded() {
+        return factory.isUpgraded();
     }
 
     /** Sets {@code replicatedlog.recovery-answers=0} for all later starts. */

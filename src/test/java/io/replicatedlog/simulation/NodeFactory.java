@@ -13,6 +13,9 @@ import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.PeerCopies;
 import io.replicatedlog.storage.Storage;
+import io.replicatedlog.streams.FaultyStore;
+import io.replicatedlog.streams.IndexLimits;
+import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.tracing.Tracing;
 import java.util.HashMap;
 import java.util.List;
@@ -31,10 +34,14 @@ final class NodeFactory {
     private static final long KEYS_MS = 40;
     private static final long RETENTION_MS = 100;
 
+    private static final IndexLimits INDEX = new IndexLimits(4, 50, Long.MAX_VALUE, 5, 200);
+
     private final Node node;
     private final Cluster cluster;
     private final Run run;
+    private final FaultyStore streamIndex = new FaultyStore();
     private boolean isRecoveryPermitted;
+    private boolean isUpgraded;
 
     NodeFactory(Node node, Cluster cluster, Run run) {
         this.node = node;
@@ -44,6 +51,10 @@ final class NodeFactory {
 
     void permitRecovery() {
         isRecoveryPermitted = true;
+    }
+
+    boolean isUpgraded() {
+        return isUpgraded;
     }
 
     /** @throws ProcessEndedError if the disk fails */
@@ -92,6 +103,9 @@ final class NodeFactory {
         settings.put("replicatedlog.backoff-cap-ms", 200);
         settings.put("replicatedlog.idempotency-entries", 20); // so low that clients often repeat a forgotten key
         settings.put("replicatedlog.idempotency-ms", Integer.MAX_VALUE);
+        // A node may start as an earlier release, until one of its restarts.
+        isUpgraded = isUpgraded || run.kind != Kind.STREAMS || run.random.nextInt(6) > 0;
+        settings.put("replicatedlog.record-version", isUpgraded ? 2 : 1);
         if (isRecoveryPermitted) {
             settings.put("replicatedlog.recovery-answers", 0);
         }
@@ -108,6 +122,21 @@ final class NodeFactory {
             @Override
             public Storage open(Storage.Signals signals) {
                 return node.disk.open(PeerCopies.of(() -> peersForRepair(), 1_000), signals);
+            }
+
+            @Override
+            public SortedStore streamIndex() {
+                switch (run.random.nextInt(8)) {
+                    case 0 -> streamIndex.clear();
+                    case 1 -> streamIndex.damage();
+                    default -> streamIndex.loseLastWrites(run.random.nextInt(3));
+                }
+                return streamIndex;
+            }
+
+            @Override
+            public IndexLimits indexLimits() {
+                return INDEX;
             }
 
             @Override

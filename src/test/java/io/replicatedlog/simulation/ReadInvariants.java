@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class ReadInvariants {
 
-    /** Empty for the whole log. */
+    /** A name, or a prefix with a star; empty for the whole log. */
     private final String stream;
 
     private final ReadLevel level;
@@ -104,11 +104,12 @@ final class ReadInvariants {
                         .as("the end of the entries for %s", this)
                         .isLessThanOrEqualTo(level == ReadLevel.COMMITTED ? node.committed() : log.durable());
             }
-            if (next < Math.min(until, log.start())) {
+            // For a reader from 0, a stream may be forgotten; StreamInvariants checks when.
+            boolean mayBeForgotten = next == 0 && !stream.isEmpty() && !stream.endsWith("*");
+            if (next < Math.min(until, log.start()) && !mayBeForgotten) {
                 assertThat(cluster.archive.below(log.start()).subList((int) next, (int) Math.min(until, log.start())))
                         .as("trimmed messages, of which %s was not told", this)
-                        .noneMatch(message ->
-                                stream.isEmpty() || Attempt.streamOf(message).equals(stream));
+                        .noneMatch(message -> isRead(Attempt.streamOf(message)));
             }
         });
         next = until;
@@ -121,8 +122,14 @@ final class ReadInvariants {
         return first >= until
                 ? List.of()
                 : SampleRecords.list(node.log().read(first, (int) (until - first), Integer.MAX_VALUE)).stream()
-                        .filter(entry -> stream.isEmpty() || entry.stream().equals(stream))
+                        .filter(entry -> isRead(entry.stream()))
                         .toList();
+    }
+
+    private boolean isRead(String name) {
+        return stream.isEmpty()
+                || name.equals(stream)
+                || stream.endsWith("*") && name.startsWith(stream.replace("*", ""));
     }
 
     @Override

@@ -48,6 +48,7 @@ class RemoteNode implements Peer {
     public CompletionStage<Acknowledgement> replicate(Batch batch) {
         caller.replicationInvariants.checkPrimary(batch.currentEpoch());
         caller.logInvariants.checkStartOfEpoch(batch);
+        caller.streamInvariants.checkSent(batch);
         byte[] bytes = batch.encode();
         return call(
                         () -> {
@@ -74,6 +75,7 @@ class RemoteNode implements Peer {
         try {
             Acknowledgement acknowledgement = called.process().receiver().receive(batch);
             called.replicationInvariants.checkLossIsReported(batch);
+            called.streamInvariants.checkReceived(batch);
             called.replicationInvariants.acknowledged(batch, acknowledgement);
             return acknowledgement;
         } catch (MismatchException e) {

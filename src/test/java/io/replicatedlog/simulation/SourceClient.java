@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -26,6 +28,9 @@ final class SourceClient {
 
     /** Longer than the recovery, so that only a new entry ends a wait after the last fault. */
     private static final long FOR_EVER_MS = 3_600_000;
+
+    /** Names, and prefixes with a star. */
+    private static final List<String> STREAMS = List.of("s3", "s4", "s5", "r1", "t2", "r*", "t*");
 
     private final Cluster cluster;
     private final Run run;
@@ -44,7 +49,9 @@ final class SourceClient {
         this.cluster = cluster;
         this.run = run;
         this.follows = follows;
-        this.stream = run.kind.hasStreams() && run.random.nextBoolean() ? "s" + (3 + run.random.nextInt(5)) : "";
+        this.stream = run.kind.hasStreams() && run.random.nextBoolean()
+                ? STREAMS.get(run.random.nextInt(STREAMS.size()))
+                : "";
         this.level = stream.isEmpty() && run.random.nextInt(3) > 0 ? ReadLevel.LOCAL : ReadLevel.COMMITTED;
         this.invariants = new ReadInvariants(stream, level, cluster, run);
     }
@@ -77,6 +84,9 @@ final class SourceClient {
     }
 
     private EntrySource source() {
+        if (stream.endsWith("*")) {
+            return node.process().streams().withPrefix(stream.replace("*", ""));
+        }
         return stream.isEmpty()
                 ? node.process().wholeLog(level)
                 : node.process().streams().named(stream);
@@ -111,9 +121,14 @@ final class SourceClient {
     private void read() {
         int limit = 1 + run.random.nextInt(30);
         ReadRequest request = new ReadRequest(invariants.next(), limit, run.random.nextBoolean(), waitMs());
+        Optional<UUID> logId = node.process().primaryLog().logId();
         CompletableFuture.completedFuture(request)
                 .thenCompose(now -> node.process().read(source(), request, node.machine, wait -> {}))
-                .thenAccept(excerpt -> check(excerpt, limit))
+                .thenAccept(excerpt -> {
+                    if (node.process().primaryLog().logId().equals(logId)) { // as Log-Id refuses the answer otherwise
+                        check(excerpt, limit);
+                    }
+                })
                 .whenComplete((nothing, failure) -> {
                     if (failure == null) {
                         later(this::read);

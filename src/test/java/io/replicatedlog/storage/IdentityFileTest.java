@@ -70,9 +70,10 @@ class IdentityFileTest {
                     for (Optional<Members> members : lists) {
                         for (long number : new long[] {0, 1, Long.MAX_VALUE}) {
                             assertStored(
-                                    file, new Identity(NODE, vote, currentEpoch, primary, number, 7, true, members));
+                                    file, new Identity(NODE, vote, currentEpoch, primary, number, 7, true, members, 1));
                             assertStored(
-                                    file, new Identity(NODE, vote, currentEpoch, primary, 7, number, false, members));
+                                    file,
+                                    new Identity(NODE, vote, currentEpoch, primary, 7, number, false, members, 1));
                         }
                     }
                 }
@@ -308,7 +309,8 @@ class IdentityFileTest {
                 committed,
                 matched,
                 isComplete,
-                Optional.of(members(epoch)));
+                Optional.of(members(epoch)),
+                1);
     }
 
     private static Members members(long epoch) {

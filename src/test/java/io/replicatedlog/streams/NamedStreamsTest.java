@@ -10,7 +10,11 @@ import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.Excerpt;
+import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.SampleReads;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -66,9 +70,62 @@ class NamedStreamsTest {
         log.trim(3);
 
         assertThat(streams.named("a").page(1, 9, Long.MAX_VALUE).entries()).isEmpty();
-        assertThatThrownBy(() -> streams.named("a").page(0, 9, Long.MAX_VALUE)).isInstanceOf(TrimmedException.class);
+        assertThat(streams.named("a").page(0, 9, Long.MAX_VALUE).entries())
+                .as("forgotten")
+                .isEmpty();
         assertThatThrownBy(() -> streams.named("b").page(2, 9, Long.MAX_VALUE)).isInstanceOf(TrimmedException.class);
         assertThat(streams.named("b").page(3, 9, Long.MAX_VALUE).entries()).hasSize(1);
+    }
+
+    @Test
+    void shouldSayThatAStreamIsNotWholeInEveryKindOfRead() {
+        append("half", "whole", "half");
+        committed.raise(3);
+        streams.beforeTrim();
+        log.trim(1);
+        ReadRequest all = new ReadRequest(ReadRequest.START, 9, true, 0);
+
+        Excerpt half = node.read(streams.named("half"), all).join();
+
+        assertThat(half.isTrimmed()).isTrue();
+        assertThat(half.first().entries()).extracting(Entry::offset).containsExactly(2L);
+        assertThat(node.read(streams.named("whole"), all).join().isTrimmed()).isFalse();
+        assertThatThrownBy(() -> node.read(streams.named("half"), new ReadRequest(0, 9, true, 0)))
+                .isInstanceOf(TrimmedException.class);
+    }
+
+    @Test
+    void shouldWaitForAPrefixOverEntriesOfOtherStreams() {
+        CompletableFuture<Excerpt> read = node.read(streams.withPrefix("order-"), new ReadRequest(0, 9, true, 500));
+        CompletableFuture<Excerpt> quiet = node.read(streams.withPrefix("none"), new ReadRequest(0, 9, true, 500));
+
+        node.commit(1, "order", "");
+        assertThat(read).isNotDone();
+        node.commit(1, "order-2", "stock", "order-1");
+        node.time.advance(500);
+
+        assertThat(read.join().first().entries()).extracting(Entry::stream).containsExactly("order-2", "order-1");
+        assertThat(quiet.join().until()).isEqualTo(5);
+        assertThat(node.readers.size()).isZero();
+    }
+
+    @Test
+    void shouldBoundTheWorkForAPageOfAPrefixButNotEndLinesEarly() throws IOException {
+        InMemoryLog large = new InMemoryLog(2 * StreamsWithPrefix.MAX_EXAMINED_BYTES);
+        SampleReads reads = new SampleReads(large);
+        while (large.sizeInBytes() < StreamsWithPrefix.MAX_EXAMINED_BYTES + (2 << 20)) {
+            large.append(1, 0, new byte[0], List.of(new byte[1 << 20]));
+        }
+        reads.commit(1, "a1", "a2", "a3");
+        EntrySource prefix = reads.streams.withPrefix("a");
+        List<Entry> lines = new ArrayList<>();
+
+        Excerpt page = reads.read(prefix, new ReadRequest(0, 2, true, 0)).join();
+        reads.read(prefix, new ReadRequest(0, 2, false, 0)).join().read(lines::add);
+
+        assertThat(page.first().entries()).isEmpty();
+        assertThat(page.until()).isBetween(1L, large.end() - 4);
+        assertThat(lines).extracting(Entry::stream).containsExactly("a1", "a2");
     }
 
     private void append(String... names) {

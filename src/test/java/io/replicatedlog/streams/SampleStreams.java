@@ -4,10 +4,11 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.ReadableEnd;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.runtime.ManualTime;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The streams of a log in memory. */
+/** The streams of a log, with an index in memory. */
 public final class SampleStreams {
 
     public static final int MOST = 100;
@@ -15,10 +16,23 @@ public final class SampleStreams {
     private SampleStreams() {}
 
     public static NamedStreams of(Log log, CommittedOffset committed) {
-        return of(log, new WaitingReaders(MOST, new ReadableEnd(log, committed)::end, Runnable::run));
+        return of(log, committed, IndexLimits.DEFAULT);
+    }
+
+    public static NamedStreams of(Log log, CommittedOffset committed, IndexLimits limits) {
+        return of(log, new WaitingReaders(MOST, new ReadableEnd(log, committed)::end, Runnable::run), limits);
     }
 
     public static NamedStreams of(Log log, WaitingReaders readers) {
-        return new NamedStreams(log, readers, () -> Optional.of(new UUID(1, 1)), Optional.empty(), MOST, Runnable::run);
+        return of(log, readers, IndexLimits.DEFAULT);
+    }
+
+    private static NamedStreams of(Log log, WaitingReaders readers, IndexLimits limits) {
+        return new NamedStreams(
+                new NamedStreams.Source(log, readers, () -> Optional.of(new UUID(1, 1)), () -> true),
+                new MemoryStore(),
+                limits,
+                new ManualTime(),
+                Runnable::run);
     }
 }

@@ -1,95 +1,98 @@
 package io.replicatedlog.streams;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static io.replicatedlog.log.RecordFormat.NO_PREVIOUS;
+import static io.replicatedlog.log.RecordFormat.UNKNOWN_PREVIOUS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.log.SegmentedLog;
-import io.replicatedlog.log.SimulatedDisk;
-import java.io.IOException;
+import io.replicatedlog.log.StorageException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the index with a plain list of all committed entries. Meanwhile the log grows, is cut, trimmed, replaced and opened again, and
- * files of the index are damaged.
+ * Compares the index with a plain list of all committed entries. Meanwhile the log grows, is cut, trimmed and replaced,
+ * and the store is swept, damaged, full, and loses its last writes.
  */
 class StreamIndexTest {
 
-    private static final int STREAMS = 6;
+    private static final int STREAMS = 12;
+    private static final IndexLimits LIMITS = new IndexLimits(3, 5, 1_000, 1, 0);
 
     /** One node: its log, its index, and what the index must say. */
     private static final class Model {
         private final Random random;
-        private final Optional<SimulatedDisk> disk;
-        private final Log log;
-        private final List<String> arrived = new ArrayList<>();
+        private final Log log = new InMemoryLog(1 << 20);
+        private final FaultyStore store = new FaultyStore();
+        private final List<Long> arrived = new ArrayList<>();
 
         /** The streams of all entries by offset, also of trimmed ones. */
         private final TreeMap<Long, String> entries = new TreeMap<>();
 
+        private boolean namesPrevious = true;
         private UUID id = new UUID(1, 1);
         private long epoch = 1;
         private long committed;
-
         private StreamIndex index;
 
-        private Model(Random random, boolean isInFiles) throws IOException {
+        private Model(Random random) {
             this.random = random;
-            this.disk = isInFiles ? Optional.of(new SimulatedDisk()) : Optional.empty();
-            this.log = isInFiles
-                    ? new SegmentedLog(disk.get(), new SegmentedLog.Limits(4096, 0))
-                    : new InMemoryLog(1 << 20);
             open();
         }
 
         private void open() {
             index = new StreamIndex(
-                    log,
-                    () -> committed,
-                    () -> Optional.of(id),
-                    disk.map(files -> files),
-                    new StreamIndex.Limits(1_000, 20),
-                    (name, offset) -> arrived.add(offset + name));
+                    log, () -> committed, () -> Optional.of(id), store, LIMITS, (name, at) -> arrived.add(at));
         }
 
         private void step() {
-            switch (random.nextInt(13)) {
+            switch (random.nextInt(16)) {
                 case 0 -> truncate();
-                case 1 -> log.trim(log.start() + random.nextLong(Math.min(committed, log.durable()) - log.start() + 1));
-                case 2 -> restart();
-                case 3 -> replaceSometimes();
-                case 4, 5 -> {
-                    log.force();
-                    committed = committed + random.nextLong(log.end() - committed + 1);
+                case 1 -> log.trim(random.nextLong(log.start(), committed + 1));
+                case 2 -> {
+                    store.loseLastWrites(random.nextInt(3));
+                    open();
                 }
-                case 6 -> disk.ifPresent(this::damageSometimes);
-                default -> append();
+                case 3 -> disturbSometimes();
+                case 4, 5, 6 -> committed = random.nextLong(committed, log.end() + 1);
+                case 7 -> index.save();
+                case 8 -> {
+                    store.setFull(false);
+                    index.sweep(log.start());
+                }
+                default -> append("s" + random.nextInt(1 + random.nextInt(STREAMS)), "", "s0");
             }
             if (random.nextBoolean()) {
                 check();
             }
         }
 
-        private void append() {
-            List<byte[]> labels = new ArrayList<>();
-            List<byte[]> messages = new ArrayList<>();
-            for (int count = 1 + random.nextInt(9); count > 0; count--) {
-                String name = random.nextInt(4) == 0 ? "" : "s" + random.nextInt(STREAMS);
-                entries.put(log.end() + labels.size(), name);
-                labels.add(RecordFormat.label(random.nextBoolean() ? "key" : "", name));
-                messages.add("message".getBytes(UTF_8));
+        private void append(String... names) {
+            for (String name : names) {
+                Long last = offsets(name, log.end()).floor(Long.MAX_VALUE);
+                long previous = last == null || last < log.start() ? NO_PREVIOUS : last;
+                entries.put(log.end(), name);
+                byte[] label = RecordFormat.label("key", name, namesPrevious ? previous : UNKNOWN_PREVIOUS);
+                log.append(epoch, 0, label, List.of(new byte[1]));
             }
-            log.append(epoch, 0, labels, messages);
+        }
+
+        private void commit(String... names) {
+            append(names);
+            committed = log.end();
+            index.catchUp();
         }
 
         private void truncate() {
@@ -98,99 +101,133 @@ class StreamIndexTest {
             epoch++;
         }
 
-        private void restart() {
-            disk.ifPresent(files -> {
-                index.close();
-                damageSometimes(files);
-                open();
-            });
-        }
-
-        private void damageSometimes(SimulatedDisk files) {
-            List<String> parts = files.list().stream()
-                    .filter(name -> name.endsWith("streams"))
-                    .toList();
-            if (!parts.isEmpty() && random.nextInt(3) == 0) {
-                String part = parts.get(random.nextInt(parts.size()));
-                files.flip(part, random.nextInt(Byte.SIZE * files.content(part).length));
+        private void disturbSometimes() {
+            switch (random.nextInt(6)) {
+                case 0 -> store.damage();
+                case 1 -> store.setFull(true);
+                case 2 -> {
+                    log.clear();
+                    entries.clear();
+                    committed = 0;
+                    id = new UUID(1, ++epoch);
+                    assertThat(index.state()).as("the index of the former log").isEmpty();
+                }
+                default -> store.setFull(false);
             }
         }
 
-        private void replaceSometimes() {
-            if (random.nextInt(5) == 0) {
-                log.clear();
-                entries.clear();
-                committed = 0;
-                epoch++;
-                id = new UUID(1, epoch);
-                assertThat(index.end()).as("no entry of the new log is known").isNotPositive();
-            }
+        private NavigableSet<Long> offsets(String name, long end) {
+            NavigableSet<Long> all = new TreeSet<>(entries.headMap(end).keySet());
+            all.removeIf(offset -> !entries.get(offset).equals(name));
+            return all;
         }
 
         private void check() {
-            assertThat(index.extend()).isEqualTo(committed);
+            assertThat(index.catchUp()).isEqualTo(committed);
             long start = log.start();
-            for (int i = 0; i < STREAMS; i++) {
-                String name = "s" + i;
-                TreeSet<Long> all = new TreeSet<>();
-                entries.headMap(committed).forEach((offset, stream) -> {
-                    if (stream.equals(name)) {
-                        all.add(offset);
-                    }
-                });
-                long from = random.nextLong(committed + 1);
+            List<StreamSummary> listed = new ArrayList<>();
+            IntStream.range(0, STREAMS).mapToObj(i -> "s" + i).sorted().forEach(name -> {
+                NavigableSet<Long> all = offsets(name, committed);
+                NavigableSet<Long> kept = all.tailSet(start, true);
+                long from = random.nextLong(start, committed + 1);
                 int most = 1 + random.nextInt(10);
-                assertThat(index.between(name, Math.max(from, start), committed, most))
+                assertThat(index.<long[]>ask(committed, runs -> runs.between(name, from, committed, most)))
                         .as("%s from %d", name, from)
-                        .containsExactly(all.tailSet(Math.max(from, start)).stream()
-                                .limit(most)
-                                .toArray(Long[]::new));
-                if (!all.tailSet(start).isEmpty()) {
-                    assertThat(index.last(name)).isEqualTo(all.last());
-                } else {
-                    assertThat(index.last(name))
-                            .as("not too low")
-                            .isGreaterThanOrEqualTo(all.isEmpty() ? -1 : all.last());
+                        .containsExactly(all.tailSet(from).stream().limit(most).toArray(Long[]::new));
+                if (!kept.isEmpty()) {
+                    listed.add(new StreamSummary(name, kept.first(), kept.last()));
                 }
-                boolean lacks = from < start && !all.subSet(from, start).isEmpty();
-                boolean mayLack = index.mayLack(name, from);
-                if (lacks || from >= index.knownFrom()) {
-                    assertThat(mayLack)
-                            .as("%s lacks entries from %d on", name, from)
-                            .isEqualTo(lacks);
-                }
-            }
-            assertThat(index.list("s", "", STREAMS)).isEqualTo(summaries(start));
-        }
-
-        private List<StreamSummary> summaries(long start) {
-            TreeMap<String, StreamSummary> found = new TreeMap<>();
-            entries.subMap(start, Math.max(start, committed)).forEach((offset, name) -> {
-                if (!name.isEmpty()) {
-                    found.merge(
-                            name,
-                            new StreamSummary(name, offset, offset),
-                            (before, now) -> new StreamSummary(name, before.first(), offset));
-                }
+                checkTrims(name, all, start);
             });
-            return List.copyOf(found.values());
+            assertThat(index.<List<StreamSummary>>ask(committed, runs -> runs.list("s", "", STREAMS, start, committed)))
+                    .isEqualTo(listed);
+        }
+
+        private void checkTrims(String name, NavigableSet<Long> all, long start) {
+            Long first = all.ceiling(start);
+            long previous = first == null ? NO_PREVIOUS : log.read(first, 1, 1).previousAt(first);
+            assertThat(index.lacks(name, 0)).as("%s lacks its beginning", name).isEqualTo(previous >= 0);
+            long from = 1 + random.nextLong(start + 1);
+            boolean hasLost = from < start && !all.subSet(from, start).isEmpty();
+            boolean lacks = index.lacks(name, from);
+            if (hasLost || previous >= 0 || from >= index.state().orElseThrow().knownFrom()) {
+                assertThat(lacks).as("%s lacks entries from %d on", name, from).isEqualTo(hasLost);
+            }
         }
     }
 
+    private final Model node = new Model(new Random(1));
+
     @Test
-    void shouldKnowTheStreamsOfALogInFiles() {
-        Seeds.each(300, random -> run(new Model(random, true)));
+    void shouldKnowTheStreamsOfALog() {
+        Seeds.each(200, random -> {
+            Model model = new Model(random);
+            for (int i = 0; i < 80; i++) {
+                model.step();
+            }
+        });
     }
 
     @Test
-    void shouldKnowTheStreamsOfALogInMemory() {
-        Seeds.each(300, random -> run(new Model(random, false)));
+    void shouldKnowWhatRecordsOfTheFirstVersionHaveLostUnlessItIsBuiltAfterTheTrim() {
+        node.namesPrevious = false;
+        node.commit("half", "gone", "whole", "half");
+        node.log.trim(2);
+        List<String> names = List.of("half", "gone", "whole", "never");
+
+        assertThat(names).filteredOn(name -> node.index.lacks(name, 0)).containsExactly("half");
+        node.store.damage();
+        node.open();
+        assertThat(names).filteredOn(name -> node.index.lacks(name, 0)).containsExactly("half", "whole");
     }
 
-    private static void run(Model model) {
-        for (int i = 0; i < 100; i++) {
-            model.step();
-        }
-        model.check();
+    @Test
+    void shouldDeleteWhatIsTrimmed() {
+        node.commit("a", "a", "a", "a", "b", "c", "a");
+        node.index.save();
+        int before = node.store.size();
+        node.log.trim(5);
+
+        node.index.sweep(5);
+
+        assertThat(node.store.size()).as("without the first run of a, and b").isEqualTo(before - 2);
+        assertThat(node.index.state().orElseThrow().streams()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldWakeReadersForEntriesThatWereIndexedBeforeARestart() {
+        node.commit("a", "b", "c");
+        node.index.save();
+        node.committed = 1;
+        node.open();
+        assertThat(node.index.catchUp()).isEqualTo(1);
+        node.arrived.clear();
+
+        node.commit("d");
+
+        assertThat(node.arrived).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
+    void shouldLimitTheHeapWhileTheStoreIsFullAndContinueAfterwards() {
+        node.store.setFull(true);
+        node.commit(IntStream.range(0, LIMITS.maxUnsavedValues())
+                .mapToObj(i -> "n" + i)
+                .toArray(String[]::new));
+
+        assertThatThrownBy(() -> node.commit("s1")).isInstanceOf(StorageException.class);
+        node.store.setFull(false);
+        node.check();
+    }
+
+    @Test
+    void shouldRefuseToWaitForALongBuild() {
+        node.log.append(1, 0, RecordFormat.label("", ""), Collections.nCopies(3_000, new byte[1]));
+        node.committed = node.log.end();
+
+        assertThatThrownBy(node.index::catchUp).isInstanceOf(IndexBehindException.class);
+        node.index.extend(node.committed);
+        node.index.extend(node.committed);
+        assertThat(node.index.catchUp()).isEqualTo(node.committed);
     }
 }

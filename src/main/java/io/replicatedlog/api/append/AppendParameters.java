@@ -1,12 +1,15 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.StreamNames;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * All of an append's HTTP request except its body. The platform's objects are valid only on the request's thread. A
@@ -33,6 +36,11 @@ record AppendParameters(
                 header(headers, IDEMPOTENCY_KEY),
                 header(headers, IDEMPOTENCY_SINCE),
                 stream.isEmpty() ? header(headers, HttpHeaders.IF_MATCH) : List.of());
+    }
+
+    /** The log that the client expects; empty for any. */
+    Optional<UUID> logId() {
+        return LogIds.parse(headers.getHeaderString(LogIds.HEADER));
     }
 
     /** The parameters of an append to the log. */

@@ -4,6 +4,7 @@ import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_KEY;
 import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_SINCE;
 import static io.replicatedlog.api.append.AppendParameters.REDIRECT;
 
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.Roles;
 import jakarta.annotation.security.RolesAllowed;
@@ -33,7 +34,7 @@ public class AppendResource {
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
-            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, HttpHeaders.IF_MATCH})
+            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, HttpHeaders.IF_MATCH})
     public CompletionStage<Response> append(
             @Context UriInfo uri, @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body)
             throws IOException {

@@ -3,6 +3,7 @@ package io.replicatedlog.api.append;
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.RequestBodies;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -60,12 +62,13 @@ class Appends {
             if (members.isPresent()) {
                 int nodes = members.get().list().size();
                 AppendCondition condition = request.condition();
+                Optional<UUID> logId = request.logId();
                 BodyFormat format = formats.of(request.headers().getMediaType());
                 UnaryOperator<String> query = request.uri().getQueryParameters()::getFirst;
                 SpanContext trace = Tracing.current(); // of this thread; the body may be read on another one
                 answered = bodies.read(body, bytes -> format.decode(bytes, query, config, nodes))
                         .thenCompose(read ->
-                                append(read.to(request.stream(), request.expected()), condition, trace, client));
+                                append(read.to(request.stream(), request.expected()), condition, logId, trace, client));
             } else {
                 answered = secondary.append(request, isForwarded, body, client);
             }
@@ -79,7 +82,7 @@ class Appends {
     }
 
     private CompletionStage<Response> append(
-            AppendRequest read, AppendCondition condition, SpanContext trace, Client client) {
+            AppendRequest read, AppendCondition condition, Optional<UUID> logId, SpanContext trace, Client client) {
         // The lambda below must not refer to the messages, or a waiting request would keep them in memory.
         int count = read.messages().size();
         boolean isBulk = read.isBulk();
@@ -90,22 +93,25 @@ class Appends {
                 read.streams(),
                 read.w(),
                 condition.expectedEnds(),
+                logId,
                 trace);
         long startNs = System.nanoTime();
         AcceptedAppend accepted = node.append(append, read.timeoutMs());
         clients.watch(client, accepted.outcome(), () -> node.pending().leave(accepted.outcome()));
         return accepted.outcome().thenApply(outcome -> {
             meters.waited(outcome.w(), System.nanoTime() - startNs);
-            return answer(outcome, accepted.timestamp(), count, isBulk);
+            return answer(outcome, accepted, count, isBulk);
         });
     }
 
-    private static Response answer(Outcome outcome, long timestamp, int count, boolean isBulk) {
+    private static Response answer(Outcome outcome, AcceptedAppend accepted, int count, boolean isBulk) {
         Response.ResponseBuilder answer = outcome.satisfied()
                 ? Response.ok()
                 : Response.accepted().location(URI.create(AppendAnswer.location(outcome.offset())));
         return answer.type(MediaType.APPLICATION_JSON_TYPE)
-                .entity(AppendAnswer.of(outcome, timestamp, count, isBulk).toBody())
+                .header(LogIds.HEADER, accepted.logId().toString())
+                .entity(AppendAnswer.of(outcome, accepted.timestamp(), count, isBulk)
+                        .toBody())
                 .build();
     }
 }

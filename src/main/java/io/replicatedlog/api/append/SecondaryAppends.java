@@ -1,6 +1,7 @@
 package io.replicatedlog.api.append;
 
 import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
@@ -37,6 +38,7 @@ class SecondaryAppends {
             HttpHeaders.IF_NONE_MATCH,
             AppendParameters.IDEMPOTENCY_KEY,
             AppendParameters.IDEMPOTENCY_SINCE,
+            LogIds.HEADER,
             "traceparent",
             "tracestate");
 

@@ -4,6 +4,7 @@ import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_KEY;
 import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_SINCE;
 import static io.replicatedlog.api.append.AppendParameters.REDIRECT;
 
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.Roles;
 import jakarta.annotation.security.RolesAllowed;
@@ -35,7 +36,13 @@ public class StreamAppendResource {
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
-            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH})
+            headers = {
+                IDEMPOTENCY_KEY,
+                IDEMPOTENCY_SINCE,
+                LogIds.HEADER,
+                HttpHeaders.IF_MATCH,
+                HttpHeaders.IF_NONE_MATCH
+            })
     public CompletionStage<Response> append(
             @PathParam("name") String name,
             @Context UriInfo uri,

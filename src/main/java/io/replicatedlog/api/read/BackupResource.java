@@ -1,5 +1,6 @@
 package io.replicatedlog.api.read;
 
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.backup.BackupStream;
 import io.replicatedlog.http.BadRequestProblem;
@@ -43,6 +44,7 @@ import java.util.logging.Logger;
  */
 @Path("/v1/backup")
 @ApplicationScoped
+@LogIds.Checked
 @RolesAllowed(Roles.ADMIN)
 public class BackupResource {
 

@@ -1,7 +1,9 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Roles;
+import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
@@ -35,6 +37,7 @@ import java.io.IOException;
 /** {@code GET /api/v1/entries}: pages, streams of lines, event streams, and single entries. */
 @Path("/v1/entries")
 @ApplicationScoped
+@LogIds.Checked
 @RolesAllowed({Roles.READER, Roles.ADMIN})
 public class EntriesResource {
 
@@ -60,12 +63,13 @@ public class EntriesResource {
             @QueryParam("from") String from,
             @QueryParam("limit") String limit,
             @QueryParam("level") String level,
+            @QueryParam("prefix") String prefix,
             @QueryParam("waitMs") String waitMs,
             @Context HttpHeaders headers,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = new ReadParameters(from, limit, level, waitMs, security);
-        answers.read(request, suspended, node.wholeLog(Query.level(level)), ReadFormat.accepted(headers), given);
+        answers.read(request, suspended, source(level, prefix), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #entries}. */
@@ -74,11 +78,17 @@ public class EntriesResource {
             @QueryParam("from") String from,
             @QueryParam("limit") String limit,
             @QueryParam("level") String level,
+            @QueryParam("prefix") String prefix,
             @QueryParam("waitMs") String waitMs,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = new ReadParameters(from, limit, level, waitMs, security);
-        answers.read(request, suspended, node.wholeLog(Query.level(level)), ReadFormat.HEADERS, given);
+        answers.read(
+                request,
+                suspended,
+                source(level, prefix),
+                prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE,
+                given);
     }
 
     @GET
@@ -86,14 +96,24 @@ public class EntriesResource {
     public void events(
             @QueryParam("from") String from,
             @QueryParam("level") String level,
+            @QueryParam("prefix") String prefix,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
         ReadParameters.refuseLinearizable(level);
-        EntrySource log = node.wholeLog(Query.level(level));
+        EntrySource log = source(level, prefix);
         streams.open(request, log, ReadParameters.firstEvent(log, from, lastEventId, reconnected), security);
+    }
+
+    /** The whole log, or the streams with a prefix. */
+    private EntrySource source(String level, String prefix) {
+        if (prefix == null) {
+            return node.wholeLog(Query.level(level));
+        }
+        ReadParameters.requireCommitted(level, "a prefix is \"committed\", the default, or \"linearizable\"");
+        return node.streams().withPrefix(StreamNames.requirePrefix(prefix));
     }
 
     @GET

@@ -38,6 +38,9 @@ final class EventStream implements Runnable {
     private final Executor executor;
     private final Runnable whenOver;
 
+    /** The time of the last text. */
+    private long sentMs;
+
     /** The time when the node was first seen to be cut off; empty while it is connected. */
     private OptionalLong cutOffMs = OptionalLong.empty();
 
@@ -77,33 +80,30 @@ final class EventStream implements Runnable {
     public void run() {
         run(() -> {
             send("retry: " + RETRY_MS + "\n" + ReadFormat.Events.idle(cursor));
-            return sendAll(false);
+            return sendAll();
         });
     }
 
     /**
      * Sends all available events, then waits for more without a thread.
      *
-     * @param isSilent whether the client has received nothing for a while
      * @return whether the stream is waiting; if not, it has ended
      */
-    private boolean sendAll(boolean isSilent) throws IOException {
-        boolean mustSend = isSilent;
+    private boolean sendAll() throws IOException {
         while (!node.isStopping().getAsBoolean() && clock.nowMs() < untilMs) {
             StringBuilder events = new StringBuilder();
             if (cursor.advance(new ReadFormat.Events(events))) {
                 send(events.toString());
-                mustSend = false;
                 continue;
             }
-            if (mustSend) {
+            if (clock.nowMs() - sentMs >= HEARTBEAT_MS) {
                 send(ReadFormat.Events.idle(cursor));
             }
             if (isCutOffForLong()) {
                 return false;
             }
-            cursor.await(Math.max(0, Math.min(HEARTBEAT_MS, untilMs - clock.nowMs())))
-                    .thenRunAsync(() -> run(() -> sendAll(true)), executor);
+            cursor.await(Math.max(0, Math.min(sentMs + HEARTBEAT_MS, untilMs) - clock.nowMs()))
+                    .thenRunAsync(() -> run(this::sendAll), executor);
             return true;
         }
         return false;
@@ -135,5 +135,6 @@ final class EventStream implements Runnable {
     private void send(String events) throws IOException {
         client.write(events.getBytes(UTF_8));
         client.flush();
+        sentMs = clock.nowMs();
     }
 }

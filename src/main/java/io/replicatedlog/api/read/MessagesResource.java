@@ -1,6 +1,7 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.log.Log;
@@ -22,6 +23,7 @@ import jakarta.ws.rs.core.Response;
 /** {@code GET /api/v1/messages}: the messages of the log, without offsets and timestamps. */
 @Path("/v1/messages")
 @ApplicationScoped
+@LogIds.Checked
 @RolesAllowed({Roles.READER, Roles.ADMIN})
 public class MessagesResource {
 

@@ -1,6 +1,7 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.Shutdown;
@@ -55,12 +56,16 @@ class ReadAnswers {
             LogPages.requireReadable(node.storage().log());
         }
         Client client = Client.of(request);
+        Runnable checkLogId = LogIds.repeatedCheck(request);
         Consumer<CompletableFuture<Void>> watch = wait -> clients.watch(client, wait, () -> wait.complete(null));
         answer(
                 request,
                 suspended,
                 awaitLevel(given.level()),
-                () -> node.read(source, read, threads::writeToReader, watch).thenApply(format::response));
+                () -> node.read(source, read, threads::writeToReader, watch).thenApply(excerpt -> {
+                    checkLogId.run();
+                    return format.response(excerpt);
+                }));
     }
 
     /** Completes when this node may answer a read of this level. */

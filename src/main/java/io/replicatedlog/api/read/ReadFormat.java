@@ -30,6 +30,9 @@ enum ReadFormat {
     /** The header with the end offset. The entity tag has the same value, but proxies may change it. */
     private static final String END = "Log-End";
 
+    /** The header that says that a stream has lost its first entries. */
+    private static final String TRIMMED = "Log-Trimmed";
+
     /** One entry a line if the client prefers that; otherwise a page. */
     static ReadFormat accepted(HttpHeaders headers) {
         return headers.getAcceptableMediaTypes().stream()
@@ -51,6 +54,9 @@ enum ReadFormat {
                 : Response.ok(body, this == LINES ? JsonBody.ND_JSON : MediaType.APPLICATION_JSON);
         if (this == HEADERS || excerpt.source().hasGaps()) {
             response.header(START, excerpt.log().start());
+        }
+        if (excerpt.isTrimmed()) {
+            response.header(TRIMMED, true);
         }
         return this == MESSAGES || this == MESSAGES_AND_NEXT ? response.build() : ending(response, excerpt.end());
     }
@@ -75,6 +81,9 @@ enum ReadFormat {
                 json.write("end", excerpt.end());
             }
             json.write("committed", excerpt.committed());
+            if (excerpt.isTrimmed()) {
+                json.write("trimmed", true);
+            }
         }
         json.writeEnd().flush();
     }

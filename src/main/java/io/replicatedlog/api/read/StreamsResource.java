@@ -3,6 +3,7 @@ package io.replicatedlog.api.read;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
@@ -35,6 +36,7 @@ import java.util.List;
 /** {@code /api/v1/streams}: lists named streams, and reads and follows one. */
 @Path("/v1/streams")
 @ApplicationScoped
+@LogIds.Checked
 @RolesAllowed({Roles.READER, Roles.ADMIN})
 public class StreamsResource {
 

@@ -14,7 +14,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.function.LongFunction;
 
 /** Writes the files of a node with a long history: a log with this number of entries, all committed. */
 final class PreparedLog {
@@ -26,12 +25,6 @@ final class PreparedLog {
 
     /** @param primary the URL of the only member */
     static void write(LibertyNode node, URI primary, long entries, int messageBytes) throws IOException {
-        write(node, primary, entries, messageBytes, offset -> "");
-    }
-
-    /** @param stream the name of the stream of each offset */
-    static void write(LibertyNode node, URI primary, long entries, int messageBytes, LongFunction<String> stream)
-            throws IOException {
         String message = "x".repeat(messageBytes);
         try (Disk disk = new DirectoryDisk(node.data());
                 SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(128 * 1024 * 1024, 0))) {
@@ -42,7 +35,7 @@ final class PreparedLog {
             while (log.end() < entries) {
                 List<Entry> some = new ArrayList<>();
                 for (long offset = log.end(); some.size() < AT_ONCE && offset < entries; offset++) {
-                    some.add(new Entry(offset, 1, 1_700_000_000_000L, 0, "", stream.apply(offset), message));
+                    some.add(new Entry(offset, 1, 1_700_000_000_000L, "", message));
                 }
                 log.append(SampleRecords.records(some));
             }

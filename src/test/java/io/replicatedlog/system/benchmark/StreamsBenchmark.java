@@ -14,7 +14,6 @@ import io.replicatedlog.system.fixture.RawHttp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,14 +26,12 @@ import org.junit.jupiter.api.Test;
 class StreamsBenchmark {
 
     private static final int STREAMS = 100_000;
-    private static final int ENTRIES = 10_000_000;
     private static final int FOLLOWERS = 5_000;
     private static final int MESSAGE_BYTES = 100;
     private static final int CONNECTIONS = 64;
     private static final int WARM_S = Integer.getInteger("bench.warm", 60);
     private static final int MEASURED_S = 5;
     private static final int ROUNDS = 15;
-    private static final int STARTS = 5;
 
     private static final Map<String, String> OPTIMIZING = Map.of("JVM_ARGS", "");
 
@@ -107,48 +104,5 @@ class StreamsBenchmark {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> Metrics.of(node.client()).value("replicatedlog_subscribers") == 0);
         }
-    }
-
-    @Test
-    void shouldMeasureALargeLog() throws IOException {
-        try (LibertyNode node = LibertyCluster.node("bench-large-streams", "plain", OPTIMIZING)) {
-            PreparedLog.write(node, URI.create(node.url()), ENTRIES, MESSAGE_BYTES);
-            assertThat(node.launch().awaitReady().client().messages("order-0")).isEmpty();
-            measureStarts("without streams", node);
-        }
-        try (LibertyNode node = LibertyCluster.node("bench-large-streams", "named", OPTIMIZING)) {
-            PreparedLog.write(
-                    node, URI.create(node.url()), ENTRIES, MESSAGE_BYTES, offset -> "order-" + offset % STREAMS);
-            node.launch().awaitReady();
-            measurePages("before a restart", node);
-            measureStarts("with " + STREAMS + " streams", node);
-            measurePages("after a restart", node);
-        }
-    }
-
-    private static void measurePages(String title, LibertyNode node) {
-        assertThat(node.client().messages("order-0")).hasSize(ENTRIES / STREAMS);
-        Wrk.numbered(node.url(), 1, WARM_S, STREAM, "", STREAMS);
-        Wrk.Result pages =
-                Wrk.numbered(node.url(), 1, 3 * MEASURED_S, STREAM, "", STREAMS).withoutErrors();
-        say(
-                "a page of %d entries %s: p50 %.1f ms, p99 %.1f ms",
-                ENTRIES / STREAMS, title, pages.p50Ms(), pages.p99Ms());
-    }
-
-    private static void measureStarts(String title, LibertyNode node) {
-        double[] readyS = new double[STARTS];
-        double[] pageS = new double[STARTS];
-        for (int i = 0; i < STARTS; i++) {
-            node.kill();
-            long startNs = System.nanoTime();
-            node.launch().awaitReady();
-            readyS[i] = (System.nanoTime() - startNs) / 1e9;
-            assertThat(node.client().get("/api/v1/streams/order-0").status()).isEqualTo(200);
-            pageS[i] = (System.nanoTime() - startNs) / 1e9;
-        }
-        say(
-                "start after SIGKILL %s: ready after %.1f s, first page after %.1f s; live heap %d MB",
-                title, median(readyS), median(pageS), Allocations.liveBytes(node.pid()) / 1_000_000);
     }
 }

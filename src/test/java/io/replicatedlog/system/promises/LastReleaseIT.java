@@ -66,7 +66,10 @@ class LastReleaseIT {
             assertHoldsAllAndAppends( // the backup is older than the last trim
                     restored.awaitReady().client(), "/api/v1/entries?from=" + start, entries);
             if (release.hasStreams()) {
-                assertReadsFromZeroOnlyWholeStreams(updated.client(), entries);
+                assertSaysThatStreamsMayHaveLostEntries(updated.client());
+                assertThat(updated.data().resolve("streams"))
+                        .as("the former index")
+                        .doesNotExist();
                 assertHoldsAndExtendsStreams(updated.client(), entries);
                 assertHoldsAndExtendsStreams(restored.client(), entries);
             }
@@ -78,11 +81,12 @@ class LastReleaseIT {
         assertThat(node.append("of the next release", 1).offset()).isEqualTo(end(entries));
     }
 
-    /** The data directory records which streams have lost entries to a trim; a backup does not. */
-    private static void assertReadsFromZeroOnlyWholeStreams(LogClient node, List<Entry> entries) {
+    /** Records of a release do not say whether their stream had earlier entries. */
+    private static void assertSaysThatStreamsMayHaveLostEntries(LogClient node) {
         assertThat(node.get("/api/v1/streams/half-trimmed?from=0").status()).isEqualTo(410);
-        assertThat(read(node, "/api/v1/streams/order-1?from=0"))
-                .isEqualTo(streams(entries).get("order-1"));
+        assertThat(node.get("/api/v1/streams/order-1").json().getBoolean("trimmed"))
+                .isTrue();
+        assertThat(read(node, "/api/v1/streams/all-trimmed?from=0")).isEmpty();
     }
 
     private static void assertHoldsAndExtendsStreams(LogClient node, List<Entry> entries) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.client.LogClient;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -17,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -72,8 +75,12 @@ class RollingUpgradeIT {
                         .isEqualTo("no");
             }
 
-            upgrade(old);
-            awaitEitherAsPrimary(old, updated);
+            assertThat(updated.data().resolve("identity")).content().startsWith("replicated-log identity 5");
+            upgradeUnderLoad(old, updated);
+            await().untilAsserted(() -> assertThat(both)
+                    .allSatisfy(node -> assertThat(node.data().resolve("identity"))
+                            .content()
+                            .startsWith("replicated-log identity 6")));
             assertBecomesPrimary(updated, old);
             assertBecomesPrimary(old, updated);
             assertServeStreams(both);
@@ -122,6 +129,28 @@ class RollingUpgradeIT {
                         .header("Idempotency-Key", key)
                         .POST(BodyPublishers.ofString(json))
                         .build());
+    }
+
+    /** A client appends to a stream all the time, first in the records of the release, then in the new ones. */
+    private void upgradeUnderLoad(LibertyNode old, LibertyNode updated) {
+        AtomicBoolean isOver = new AtomicBoolean();
+        try (LogClient log = LogClient.of(old.url(), updated.url())) {
+            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+                do {
+                    String message = "under load " + messages.size();
+                    log.stream(STOCK).append(message).toCompletableFuture().join();
+                    streams.get(STOCK).add(message);
+                    messages.add(message);
+                } while (!isOver.get());
+            });
+            try {
+                upgrade(old);
+                awaitEitherAsPrimary(old, updated);
+            } finally {
+                isOver.set(true);
+            }
+            load.join();
+        }
     }
 
     /** Restarts a node of a release with this version, on the same data. */

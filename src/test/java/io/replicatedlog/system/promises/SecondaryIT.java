@@ -155,6 +155,7 @@ class SecondaryIT {
                 new UUID(0, 2),
                 URI.create("http://localhost:1"),
                 Optional.of(Members.of(List.of(URI.create("http://localhost:1"), URI.create(node.url())))),
+                1,
                 Records.parse(0, ByteBuffer.wrap(RecordFormat.encode(new Entry(0, 1, 0, "", large)))));
 
         Answer answer = secondary.send(secondary

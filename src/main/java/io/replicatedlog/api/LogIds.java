@@ -1,0 +1,98 @@
+package io.replicatedlog.api;
+
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.storage.IdentityStore;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Instance;
+import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.ws.rs.NameBinding;
+import jakarta.ws.rs.container.ContainerRequestContext;
+import jakarta.ws.rs.container.ContainerRequestFilter;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.ext.Provider;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** Adds the id of the log to the answer to a read, and refuses a read that expects another log. Thread-safe. */
+@Provider
+@LogIds.Checked
+@ApplicationScoped
+public class LogIds implements ContainerRequestFilter {
+
+    public static final String HEADER = "Log-Id";
+
+    /** Counts without the header, which {@code EventSource} cannot send. */
+    public static final String PARAMETER = "logId";
+
+    private static final Pattern ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+    /** The request property with the check of {@link #repeatedCheck}. */
+    private static final String CHECK = LogIds.class.getName();
+
+    /** Marks a resource that reads the log. */
+    @NameBinding
+    @Retention(RetentionPolicy.RUNTIME)
+    public @interface Checked {}
+
+    /** Looked up at the first request: the platform creates filters before the node has opened its storage. */
+    @Inject
+    private Instance<IdentityStore> identities;
+
+    private volatile IdentityStore identity;
+
+    @Context
+    private HttpServletResponse response;
+
+    @Override
+    public void filter(ContainerRequestContext request) {
+        // Set on the servlet's response, to which server-sent events are written.
+        present().ifPresent(id -> response.setHeader(HEADER, id.toString()));
+        String header = request.getHeaderString(HEADER);
+        parse(header == null ? request.getUriInfo().getQueryParameters().getFirst(PARAMETER) : header)
+                .ifPresent(expected -> {
+                    require(expected);
+                    request.setProperty(CHECK, (Runnable) () -> require(expected));
+                });
+    }
+
+    /** The check of a request, to run again after a wait. */
+    public static Runnable repeatedCheck(HttpServletRequest request) {
+        return request.getAttribute(CHECK) instanceof Runnable check ? check : () -> {};
+    }
+
+    /**
+     * @param value {@code null} for none
+     * @throws BadRequestProblem if the value is not an id
+     */
+    public static Optional<UUID> parse(String value) {
+        if (value != null && !ID.matcher(value.strip()).matches()) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "Send one Log-Id: the value of that header in an earlier answer, a UUID");
+        }
+        return Optional.ofNullable(value).map(String::strip).map(UUID::fromString);
+    }
+
+    private void require(UUID expected) {
+        UUID present = present()
+                .orElseThrow(() -> new BadRequestProblem(
+                        ProblemType.NOT_READY, "This node does not know the id of its log yet; try again in a moment"));
+        if (!present.equals(expected)) {
+            throw new OtherLogException(expected, present);
+        }
+    }
+
+    private Optional<UUID> present() {
+        if (identity == null) {
+            identity = identities.get();
+        }
+        return identity.load().currentEpoch().map(Epoch::logId);
+    }
+}

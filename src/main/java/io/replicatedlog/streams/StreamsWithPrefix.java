@@ -1,0 +1,82 @@
+package io.replicatedlog.streams;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.WaitingReaders;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The committed entries of all streams whose names start with a prefix. Filters the log, and so needs no index. */
+record StreamsWithPrefix(String prefix, Log log, WaitingReaders readers) implements EntrySource {
+
+    /** A page ends after this many bytes of records were examined, also if it is empty. */
+    static final long MAX_EXAMINED_BYTES = 32L << 20;
+
+    @Override
+    public Page page(long from, int most, long enoughBytes) {
+        LogPages.requireKept(log, from);
+        long end = end();
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        long next = from;
+        for (long examined = 0; examined < MAX_EXAMINED_BYTES; ) {
+            Records records = LogPages.next(log, next, end);
+            if (records.isEmpty()) {
+                break;
+            }
+            for (; next < records.end(); next++) {
+                String name = records.streamAt(next);
+                if (name != null && name.startsWith(prefix)) {
+                    entries.add(records.entryAt(next));
+                    bytes += records.messageSizeAt(next);
+                    if (entries.size() >= most || bytes >= enoughBytes) {
+                        return new Page(entries, next + 1, bytes);
+                    }
+                }
+            }
+            examined += records.sizeInBytes();
+        }
+        return new Page(entries, next, bytes);
+    }
+
+    @Override
+    public long first() {
+        return log.start();
+    }
+
+    @Override
+    public long end() {
+        return readers.end(ReadLevel.COMMITTED);
+    }
+
+    @Override
+    public long endAfter(long from, long count, long end) {
+        long next = from;
+        long left = count;
+        while (left > 0 && left < end - next) {
+            Page page = page(next, (int) Math.min(left, LogPages.PAGE_ENTRIES), LogPages.PAGE_BYTES);
+            if (page.next() == next) {
+                break; // the log was replaced
+            }
+            left -= page.entries().size();
+            next = page.next();
+        }
+        return Math.max(from, left == 0 ? Math.min(next, end) : end);
+    }
+
+    /** Any committed entry ends the wait. */
+    @Override
+    public CompletableFuture<Void> await(long from) {
+        return readers.await(ReadLevel.COMMITTED, from);
+    }
+
+    @Override
+    public boolean hasGaps() {
+        return true;
+    }
+}
