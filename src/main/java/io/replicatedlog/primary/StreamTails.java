@@ -95,7 +95,8 @@ final class StreamTails {
     }
 
     /**
-     * Checks what an append expects of its streams. A stream whose entries are all trimmed counts as empty.
+     * Checks what an append expects of its streams. A stream whose entries are all trimmed counts as empty, but
+     * an entry that the client has missed counts as long as the index knows it.
      *
      * @param start of the log
      * @param end of the log; a client that expects more has read another log
@@ -110,7 +111,7 @@ final class StreamTails {
         }
         streams.expected().forEach((name, expected) -> {
             long last = last(name, lookup);
-            if (expected > end || last >= Math.max(start, expected)) {
+            if (expected > end || last >= (expected > 0 ? expected : start)) {
                 throw new StreamMovedException(name, expected, last + 1);
             }
         });

@@ -87,6 +87,7 @@ class StreamTailsTest {
         append("open");
 
         assertThat(previous("gone", "kept", "open", "new", "new")).containsExactly(-1L, 1L, 2L, -1L, 6L);
+        assertThatCode(() -> check("gone", 1)).doesNotThrowAnyException();
         assertThatCode(() -> check("gone", 0)).doesNotThrowAnyException();
         assertThatCode(() -> check("gone", AppendStreams.EMPTY)).doesNotThrowAnyException();
     }

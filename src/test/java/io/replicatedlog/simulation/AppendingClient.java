@@ -147,7 +147,7 @@ final class AppendingClient {
             return;
         }
         run.invariants.check(attempt::assertConditionHeld);
-        run.invariants.check(() -> attempt.assertStreamWasAsExpected(node.messages(outcome.offset() + 1)));
+        run.invariants.check(() -> attempt.assertStreamWasAsExpected(node.messages(outcome.offset() + 1), node.log().start()));
         node.replicationInvariants.checkWriteConcern(outcome, epoch.orElseThrow());
         boolean isMajority = attempt.w.isMajority()
                 || (areMembersFixed || run.isHealed())

@@ -128,11 +128,12 @@ final class Attempt {
      * Checks that the stream had no entry where the client expected none.
      *
      * @param log the messages of the log that accepted the append
+     * @param start of that log; a stream may be forgotten below it
      */
-    void assertStreamWasAsExpected(List<String> log) {
+    void assertStreamWasAsExpected(List<String> log, long start) {
         expectedOfStream.ifPresent(expected -> {
             int first = log.indexOf(messages.get(0));
-            assertThat(log.subList((int) Math.min(expected, first), first))
+            assertThat(log.subList((int) Math.min(Math.max(expected, start), first), first))
                     .as(
                             "the messages from %d to %d, where a client expected none of stream %s",
                             expected, first, streamOf(messages.get(0)))
