@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  */
 public final class AppendOptions {
 
-    /** The expected end of an empty stream. */
+    /** The expected end of an empty stream, which is the offset of {@link Bookmark#START}. */
     static final long EMPTY = -1;
 
     /** The keys that the log accepts as {@code Idempotency-Key}. */
@@ -25,24 +25,26 @@ public final class AppendOptions {
     private final String key;
     private final OptionalLong since;
     private final OptionalLong expectedEnd;
+    private final String logId;
 
     /**
      * Creates the default options: {@link WriteConcern#MAJORITY}, a key that the client generates, and no condition.
      */
     public AppendOptions() {
-        this(WriteConcern.MAJORITY, null, OptionalLong.empty(), OptionalLong.empty());
+        this(WriteConcern.MAJORITY, null, OptionalLong.empty(), OptionalLong.empty(), "");
     }
 
-    private AppendOptions(WriteConcern w, String key, OptionalLong since, OptionalLong expectedEnd) {
+    private AppendOptions(WriteConcern w, String key, OptionalLong since, OptionalLong expectedEnd, String logId) {
         this.w = w;
         this.key = key;
         this.since = since;
         this.expectedEnd = expectedEnd;
+        this.logId = logId;
     }
 
     /** Sets the number of nodes that must store the message before the log answers. */
     public AppendOptions w(WriteConcern nodes) {
-        return new AppendOptions(Objects.requireNonNull(nodes, "w"), key, since, expectedEnd);
+        return new AppendOptions(Objects.requireNonNull(nodes, "w"), key, since, expectedEnd, logId);
     }
 
     /**
@@ -58,7 +60,7 @@ public final class AppendOptions {
             throw new IllegalArgumentException("Invalid key \"" + name
                     + "\": expected 1 to 200 printable ASCII characters without spaces and quotes");
         }
-        return new AppendOptions(w, name, since, expectedEnd);
+        return new AppendOptions(w, name, since, expectedEnd, logId);
     }
 
     /**
@@ -71,7 +73,7 @@ public final class AppendOptions {
      *     the result of {@link LogClient#end} for {@link Level#COMMITTED}
      */
     public AppendOptions since(long end) {
-        return new AppendOptions(w, key, OptionalLong.of(requireOffset(end)), expectedEnd);
+        return new AppendOptions(w, key, OptionalLong.of(requireOffset(end)), expectedEnd, logId);
     }
 
     /**
@@ -82,19 +84,31 @@ public final class AppendOptions {
      * <p>For a message of a {@linkplain LogStream stream}, the condition concerns the stream: it must have no entry at
      * or after this offset. Messages of other streams do not matter.
      *
+     * <p>An offset names no log, so this condition can also hold in a restored log. {@link #expectedEnd(Bookmark)} cannot.
+     *
      * @param end the result of {@link LogClient#end} for {@link Level#LINEARIZABLE}, or one more than the offset of the
      *     last append; for a stream, {@link Page#next} of a page of this stream
      */
     public AppendOptions expectedEnd(long end) {
-        return new AppendOptions(w, key, since, OptionalLong.of(requireOffset(end)));
+        return new AppendOptions(w, key, since, OptionalLong.of(requireOffset(end)), "");
+    }
+
+    /**
+     * Sets a condition like {@link #expectedEnd(long)}, which holds only in the log of the bookmark. In another log the
+     * append fails with a {@link LogReplacedException}.
+     *
+     * @param end {@link FeedPage#next} of a read of the stream, or of the whole log for a message without a stream
+     */
+    public AppendOptions expectedEnd(Bookmark end) {
+        return new AppendOptions(w, key, since, OptionalLong.of(end.offset()), end.logId());
     }
 
     /**
      * Sets a condition: the log stores the message only if its {@linkplain LogStream stream} has no entries. Replaces
-     * the {@linkplain #expectedEnd expected end}. Not for a message without a stream.
+     * the {@linkplain #expectedEnd(long) expected end}. Not for a message without a stream.
      */
     public AppendOptions expectedEmpty() {
-        return new AppendOptions(w, key, since, OptionalLong.of(EMPTY));
+        return expectedEnd(Bookmark.START);
     }
 
     private static long requireOffset(long end) {
@@ -120,6 +134,20 @@ public final class AppendOptions {
     /** Returns the expected end of the log or of the stream; {@link #EMPTY} for a stream without entries. */
     OptionalLong expectedEnd() {
         return expectedEnd;
+    }
+
+    /** Returns the log in which the condition can hold; empty for any log. */
+    String logId() {
+        return logId;
+    }
+
+    /** Returns these options for an append whose conditions come from this log. */
+    AppendOptions inLog(String id) {
+        return new AppendOptions(w, key, since, expectedEnd, id);
+    }
+
+    AppendOptions withoutCondition() {
+        return new AppendOptions(w, key, since, OptionalLong.empty(), "");
     }
 
     /** Returns whether messages with these options and with the others can share a request. */

@@ -108,6 +108,25 @@ final class Appender {
      * @param stream the name of the message's stream; empty for none
      */
     CompletableFuture<Appended> append(byte[] message, String stream, AppendOptions options) {
+        return append(message, stream, options, false);
+    }
+
+    /** @param members the result of {@link AtomicAppend#json} */
+    CompletableFuture<Appended> appendAtomic(byte[] members, AppendOptions options) {
+        return append(members, "", options, true);
+    }
+
+    /** Fails an append that any log would refuse, without a request. */
+    CompletableFuture<Appended> refuse(RefusedException refused) {
+        synchronized (this) {
+            if (closed == null && limits.endsAfterFailure()) {
+                closed = Reason.EARLIER_APPEND;
+            }
+        }
+        return Stage.failed(callbacks, refused);
+    }
+
+    private CompletableFuture<Appended> append(byte[] message, String stream, AppendOptions options, boolean isAtomic) {
         Stage<Appended> stage = new Stage<>(callbacks);
         Optional<Pending> next;
         synchronized (this) {
@@ -115,11 +134,16 @@ final class Appender {
                 return Stage.failed(callbacks, reject());
             }
             MessageBatch last = unsent.peekLast();
-            boolean isShared =
-                    last != null && last.accepts(options, message.length, limits.requestMessages(), requestBytes);
+            boolean isShared = !isAtomic
+                    && last != null
+                    && last.accepts(options, message.length, limits.requestMessages(), requestBytes);
             MessageBatch batch =
                     isShared ? last : new MessageBatch(options, nodes.time().nowMs() + limits.timeoutMs());
-            batch.add(message, stream, stage);
+            if (isAtomic) {
+                batch.addAtomic(message, stage);
+            } else {
+                batch.add(message, stream, stage);
+            }
             if (!isShared) {
                 unsent.add(batch);
             }

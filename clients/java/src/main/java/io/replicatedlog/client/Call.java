@@ -174,7 +174,7 @@ final class Call {
         retry(node, false, why, mayHaveBeenStored || isSent(failure));
     }
 
-    private static Throwable unwrap(Throwable thrown) {
+    static Throwable unwrap(Throwable thrown) {
         return thrown instanceof CompletionException ? thrown.getCause() : thrown;
     }
 
@@ -215,7 +215,7 @@ final class Call {
     /** Fails the call. A refusal concerns only the latest attempt: an earlier attempt may have stored the messages. */
     private void refuse(ProblemDocument problem, boolean isUnknown) {
         end();
-        RefusedException refused = new RefusedException(problem);
+        RefusedException refused = RefusedException.of(problem);
         result.completeExceptionally(
                 isUnknown && request.isAppend()
                         ? new OutcomeUnknownException(

@@ -21,8 +21,12 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
     /** Receives the reports of a connection; none after {@link #close}. */
     interface Listener {
 
-        /** The node sends a stream of events. */
-        void opened();
+        /**
+         * The node sends a stream of events.
+         *
+         * @param logId the node's log; empty if the node has not named it
+         */
+        void opened(String logId);
 
         /** @param events the events that are complete now, in order; may be empty */
         void received(List<EventParser.Event> events);
@@ -47,6 +51,9 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
     private final Listener listener;
     private final EventParser parser = new EventParser();
     private CompletableFuture<Reply> reply;
+
+    /** Set by the transport before the body starts. */
+    private volatile String logId = "";
 
     /** The body of the stream; {@code null} until the node sends one. */
     private Flow.Subscription body;
@@ -81,7 +88,7 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
     /** Sends the request for the stream, whose first part is read without a call of {@link #read}. */
     void open(NodeRequest request) {
         readingSinceMs = nodes.time().nowMs();
-        reply = nodes.transport().stream(node, request, this);
+        reply = nodes.transport().stream(node, request, sent -> logId = sent, this);
         reply.whenComplete((other, failure) -> step(() -> answered(other, failure)));
         scheduleCheck();
     }
@@ -139,7 +146,7 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
         step(() -> {
-            listener.opened();
+            listener.opened(logId);
             body = subscription;
             body.request(1);
         });

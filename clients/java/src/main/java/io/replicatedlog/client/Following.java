@@ -21,7 +21,7 @@ import java.util.logging.Logger;
  * may block. Meanwhile the subscription reads a limited number of further events. A step may run after the call that
  * has added it has returned, so {@link #cancel} and {@link #close} first set a flag that is read before each event.
  */
-final class Following implements Flow.Subscription, EventConnection.Listener {
+final class Following<E> implements Flow.Subscription, EventConnection.Listener {
 
     private static final Logger LOG = Logger.getLogger(Following.class.getName());
 
@@ -35,17 +35,15 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     private static final long MAX_CHARACTERS = 4 * 1024 * 1024;
 
     private final Nodes nodes;
-    private final String path;
-    private final Level level;
     private final long timeoutMs;
-    private final Delivered delivered;
-    private final Flow.Subscriber<? super LogEvent> subscriber;
+    private final Events<E> source;
+    private final Flow.Subscriber<? super E> subscriber;
     private final Executor callbacks;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Serial steps = new Serial();
 
     /** The events that the subscriber receives next. */
-    private final Deque<LogEvent> events = new ArrayDeque<>();
+    private final Deque<E> events = new ArrayDeque<>();
 
     /** The size of the messages in {@link #events}, and of those that the subscriber receives at present. */
     private long characters;
@@ -80,24 +78,14 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     private volatile boolean isCancelled;
 
     /**
-     * @param path where the nodes send the entries
-     * @param delivered the entries that the subscriber already has
      * @param timeoutMs the time without a usable token after which the subscription fails
      * @param callbacks runs the subscriber, one signal after another
      */
     Following(
-            Nodes nodes,
-            String path,
-            Delivered delivered,
-            Level level,
-            long timeoutMs,
-            Flow.Subscriber<? super LogEvent> subscriber,
-            Executor callbacks) {
+            Nodes nodes, Events<E> source, long timeoutMs, Flow.Subscriber<? super E> subscriber, Executor callbacks) {
         this.nodes = nodes;
-        this.path = path;
-        this.level = level;
         this.timeoutMs = timeoutMs;
-        this.delivered = delivered;
+        this.source = source;
         this.token = new TokenGracePeriod(nodes.hasToken());
         this.subscriber = subscriber;
         this.callbacks = callbacks;
@@ -179,7 +167,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     }
 
     private void deliver() {
-        List<LogEvent> next = new ArrayList<>();
+        List<E> next = new ArrayList<>();
         for (; demand > 0 && !events.isEmpty(); demand--) {
             next.add(events.remove());
         }
@@ -187,7 +175,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
         isDelivering = true;
         callbacks.execute(() -> {
             for (int i = 0; i < next.size() && !isStopped; i++) {
-                LogEvent event = next.get(i);
+                E event = next.get(i);
                 signal(() -> subscriber.onNext(event));
             }
             steps.execute(() -> {
@@ -198,19 +186,15 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
         });
     }
 
-    private static long charactersOf(List<LogEvent> events) {
-        return events.stream()
-                .mapToLong(event ->
-                        event instanceof LogEvent.Entry entry ? entry.message().length() : 0)
-                .sum();
+    private long charactersOf(List<E> some) {
+        return some.stream().mapToLong(source::characters).sum();
     }
 
     private void connect() {
         Route.Next next = nodes.route().next(nodes.time().nowMs());
         if (next.waitMs() == 0) {
             connection = new EventConnection(nodes, next.node(), steps, this);
-            connection.open(
-                    NodeRequest.read(path + "?from=" + delivered.startConnection() + "&level=" + level.parameter()));
+            connection.open(source.startConnection());
         } else if (cancelBackOff == null) {
             cancelBackOff = nodes.time()
                     .after(
@@ -230,7 +214,8 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     }
 
     @Override
-    public void opened() {
+    public void opened(String logId) {
+        source.opened(logId);
         token.accepted();
         withoutTokenSinceMs = null;
         withoutStreamSinceMs = -1;
@@ -249,7 +234,7 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
     private void receive(EventParser.Event event) {
         int node = connection.node();
         try {
-            List<LogEvent> next = toLogEvents(event);
+            List<E> next = source.receive(event);
             if (!next.isEmpty()) {
                 nodes.route().succeeded(node); // only new events count: a stream without any is no success
             }
@@ -262,29 +247,16 @@ final class Following implements Flow.Subscription, EventConnection.Listener {
             nodes.route().failed(node, nodes.time().nowMs(), 0, 0);
             disconnect();
         }
-        if (delivered.mustReconnect()) {
+        if (source.mustReconnect()) {
             disconnect();
         }
-    }
-
-    private List<LogEvent> toLogEvents(EventParser.Event event) {
-        return switch (event.name()) {
-            case "entry" -> delivered.receiveEntry(ReplyJson.entry(event.data()));
-            case "cut" -> delivered.receiveCut(ReplyJson.number(event.data(), "end"));
-            case "trimmed" -> delivered.receiveTrimmed(ReplyJson.number(event.data(), "start"));
-            case EventParser.ID -> {
-                delivered.receiveExamined(Long.parseLong(event.data()));
-                yield List.of();
-            }
-            default -> List.of(); // an event of a later version
-        };
     }
 
     @Override
     public void refused(Reply reply) {
         withoutTokenSinceMs = null;
         if (token.isFinal(reply, nodes.time().nowMs())) {
-            RefusedException refused = new RefusedException(ReplyJson.problem(reply));
+            RefusedException refused = RefusedException.of(ReplyJson.problem(reply));
             end(() -> subscriber.onError(refused));
         } else {
             reconnect(

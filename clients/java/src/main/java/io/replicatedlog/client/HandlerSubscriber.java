@@ -7,15 +7,15 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /** Passes the events of a subscription to a handler. Thread-safe. */
-final class HandlerSubscriber implements Flow.Subscriber<LogEvent>, Follower {
+final class HandlerSubscriber<E> implements Flow.Subscriber<E>, Follower {
 
-    private final Consumer<? super LogEvent> handler;
+    private final Consumer<? super E> handler;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** Completes when the subscription starts, possibly after {@link #close}. */
     private final CompletableFuture<Flow.Subscription> subscription = new CompletableFuture<>();
 
-    HandlerSubscriber(Consumer<? super LogEvent> handler) {
+    HandlerSubscriber(Consumer<? super E> handler) {
         this.handler = Objects.requireNonNull(handler, "handler");
     }
 
@@ -26,7 +26,7 @@ final class HandlerSubscriber implements Flow.Subscriber<LogEvent>, Follower {
     }
 
     @Override
-    public void onNext(LogEvent event) {
+    public void onNext(E event) {
         try {
             handler.accept(event);
         } catch (Throwable e) { // other languages let a handler throw checked exceptions

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests over HTTP. Thread-safe. */
 final class HttpTransport implements Transport {
 
     private static final String EVENTS = "text/event-stream";
+    private static final String LOG_ID = "Log-Id";
 
     private final HttpClient http;
     private final List<String> nodes;
@@ -45,16 +47,23 @@ final class HttpTransport implements Transport {
     }
 
     @Override
-    public CompletableFuture<Reply> stream(int node, NodeRequest request, Flow.Subscriber<List<ByteBuffer>> events) {
+    public CompletableFuture<Reply> stream(
+            int node, NodeRequest request, Consumer<String> logId, Flow.Subscriber<List<ByteBuffer>> events) {
         Exchange exchange = new Exchange();
-        exchange.send(
-                node,
-                request,
-                EVENTS,
-                info -> isStream(info)
-                        ? BodySubscribers.fromSubscriber(events, all -> exchange.complete(info, ""))
-                        : exchange.text(info));
+        exchange.send(node, request, EVENTS, info -> {
+            logId.accept(logId(info));
+            return isStream(info)
+                    ? BodySubscribers.fromSubscriber(events, all -> exchange.complete(info, ""))
+                    : exchange.text(info);
+        });
         return exchange;
+    }
+
+    private static String logId(ResponseInfo info) {
+        return info.headers()
+                .firstValue(LOG_ID)
+                .filter(Bookmark.LOG_ID.asMatchPredicate())
+                .orElse("");
     }
 
     /** Returns whether the body is an event stream. A proxy may answer with status 200 and a page of its own. */
@@ -148,7 +157,10 @@ final class HttpTransport implements Transport {
                     .map(Long::parseLong)
                     .orElse(0L);
             complete(new Reply(
-                    info.statusCode(), 1_000 * retryAfterS, info.statusCode() == 200 ? body : bearer.hideIn(body)));
+                    info.statusCode(),
+                    1_000 * retryAfterS,
+                    logId(info),
+                    info.statusCode() == 200 ? body : bearer.hideIn(body)));
             return null;
         }
 
@@ -173,6 +185,9 @@ final class HttpTransport implements Transport {
             if (request.isRepeated()) {
                 request.since().ifPresent(end -> builder.header("Idempotency-Since", Long.toString(end)));
             }
+        }
+        if (!request.logId().isEmpty()) {
+            builder.header(LOG_ID, request.logId());
         }
         bearer.addTo(builder);
         return builder.build();

@@ -1,6 +1,10 @@
 package io.replicatedlog.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import jakarta.json.JsonObject;
+import java.net.URLEncoder;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -123,10 +127,45 @@ public class LogClient implements AutoCloseable {
      *     expect an {@linkplain AppendOptions#expectedEmpty empty stream}
      */
     public CompletionStage<Appended> append(String message, AppendOptions options) {
+        return writer.append(message, "", forWholeLog(options));
+    }
+
+    /**
+     * Appends several messages under one key and one condition. The log stores all of them, with consecutive offsets,
+     * or none.
+     *
+     * @return see {@link #append(String, WriteConcern)}; the offset is that of the first message
+     * @throws IllegalArgumentException if there is no message, or as for {@link #append(String, AppendOptions)}
+     */
+    public CompletionStage<Appended> appendAll(List<String> messages, AppendOptions options) {
+        return appendAll(AtomicAppend.withoutStream(messages), options);
+    }
+
+    /**
+     * Appends to several streams. The log stores all messages if all conditions hold, and otherwise none.
+     *
+     * @return see {@link #append(String, WriteConcern)}; the offset is that of the first message. If a condition does
+     *     not hold, completes exceptionally with a {@link RefusedException} that names the
+     *     {@linkplain RefusedException#stream stream}
+     * @throws IllegalArgumentException if there is no message, or one is too large or contains an unpaired surrogate
+     */
+    public CompletionStage<Appended> appendAll(AtomicAppend append) {
+        return appendAll(append, OPTIONS);
+    }
+
+    /**
+     * Appends to several streams, like {@link #appendAll(AtomicAppend)}, with options. A condition in the options
+     * concerns the whole log.
+     */
+    public CompletionStage<Appended> appendAll(AtomicAppend append, AppendOptions options) {
+        return writer.append(append, forWholeLog(options));
+    }
+
+    private static AppendOptions forWholeLog(AppendOptions options) {
         if (options.expectedEnd().equals(OptionalLong.of(AppendOptions.EMPTY))) {
             throw new IllegalArgumentException("The message has no stream that could be empty; use stream(name)");
         }
-        return writer.append(message, "", options);
+        return options;
     }
 
     /**
@@ -141,6 +180,44 @@ public class LogClient implements AutoCloseable {
      */
     public LogStream stream(String name) {
         return new LogStream(writer, reader, name);
+    }
+
+    /**
+     * Lists streams in the order of their names, as one of the nodes knows them.
+     *
+     * @param prefix the beginning of the names; empty for all streams
+     * @param after the last name of the previous page; empty for the first page
+     * @param limit the maximum number of streams, from 1 to 10,000
+     * @return empty at the end of the list
+     */
+    public CompletionStage<List<StreamInfo>> streams(String prefix, String after, int limit) {
+        return reader.get(
+                "/api/v1/streams?prefix=" + URLEncoder.encode(prefix, UTF_8) + "&after="
+                        + URLEncoder.encode(after, UTF_8) + "&limit=" + limit,
+                ReplyJson::streams);
+    }
+
+    /** Returns the feed of all committed entries, with or without a stream. Sends no request. */
+    public Feed feed() {
+        return new Feed(reader, Selection.WHOLE_LOG);
+    }
+
+    /**
+     * Returns the feed of one stream, or of all streams with a prefix. Sends no request:
+     *
+     * <pre>{@code
+     * log.feed("order-*").follow(Bookmark.START, event -> {
+     *     if (event instanceof FeedEvent.Entry entry) {
+     *         apply(entry.stream(), entry.message());
+     *     }
+     * });
+     * }</pre>
+     *
+     * @param streams the {@linkplain #stream name} of a stream, or the beginning of names followed by {@code *}
+     * @throws IllegalArgumentException if it is neither
+     */
+    public Feed feed(String streams) {
+        return new Feed(reader, Selection.of(streams));
     }
 
     /**
@@ -200,7 +277,7 @@ public class LogClient implements AutoCloseable {
      * @param level {@link Level#LOCAL} or {@link Level#COMMITTED}
      */
     public Flow.Publisher<LogEvent> follow(long from, Level level) {
-        return reader.publisher(ENTRIES, () -> new DeliveredEntries(from), level);
+        return reader.publisher(() -> new LogEvents(ENTRIES, new DeliveredEntries(from), level));
     }
 
     /**
@@ -216,7 +293,7 @@ public class LogClient implements AutoCloseable {
      */
     public Flow.Publisher<LogEvent> follow(Position after, Level level) {
         Objects.requireNonNull(after, "after");
-        return reader.publisher(ENTRIES, () -> new DeliveredEntries(after), level);
+        return reader.publisher(() -> new LogEvents(ENTRIES, new DeliveredEntries(after), level));
     }
 
     /**
@@ -235,7 +312,7 @@ public class LogClient implements AutoCloseable {
      *     completes with that exception
      */
     public Follower follow(long from, Level level, Consumer<? super LogEvent> handler) {
-        return reader.follow(ENTRIES, new DeliveredEntries(from), level, handler);
+        return reader.follow(new LogEvents(ENTRIES, new DeliveredEntries(from), level), handler);
     }
 
     /**
@@ -243,7 +320,7 @@ public class LogClient implements AutoCloseable {
      * handler, like {@link #follow(long, Level, Consumer)}.
      */
     public Follower follow(Position after, Level level, Consumer<? super LogEvent> handler) {
-        return reader.follow(ENTRIES, new DeliveredEntries(after), level, handler);
+        return reader.follow(new LogEvents(ENTRIES, new DeliveredEntries(after), level), handler);
     }
 
     /**

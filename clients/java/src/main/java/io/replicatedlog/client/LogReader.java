@@ -35,34 +35,43 @@ final class LogReader {
     }
 
     <T> CompletionStage<T> get(String path, Function<Reply, T> parser) {
-        Call call = new Call(nodes, NodeRequest.read(path), nodes.time().nowMs() + timeoutMs);
+        return stage(fetch(NodeRequest.read(path), parser));
+    }
+
+    /** Sends a read. The result completes on a thread of the client, so it is not for the application. */
+    <T> CompletableFuture<T> fetch(NodeRequest request, Function<Reply, T> parser) {
+        Call call = new Call(nodes, request, nodes.time().nowMs() + timeoutMs);
+        CompletableFuture<Reply> reply = call.send();
+        cancelOnClose(reply, () -> call.abort(Reason.CLOSED, LogClient.CLOSED));
+        return reply.thenApply(parser).exceptionally(failure -> {
+            throw call.exception(failure);
+        });
+    }
+
+    /** Returns the result of one or several calls of {@link #fetch} as a stage for the application. */
+    <T> CompletionStage<T> stage(CompletableFuture<T> fetched) {
         Callbacks dependents = callbacks.get();
         Stage<T> stage = new Stage<>(dependents);
-        CompletableFuture<Reply> reply = call.send();
-        reply.thenApply(parser).whenComplete((value, failure) -> {
-            stage.setResult(value, failure == null ? null : call.exception(failure));
+        fetched.whenComplete((value, failure) -> {
+            stage.setResult(value, Call.unwrap(failure));
             dependents.enqueue(stage::publish);
         });
-        cancelOnClose(reply, () -> call.abort(Reason.CLOSED, LogClient.CLOSED));
         return stage;
     }
 
-    /** @param delivered creates the starting point of each subscriber */
-    Flow.Publisher<LogEvent> publisher(String path, Supplier<Delivered> delivered, Level level) {
-        return subscriber -> subscribe(path, delivered.get(), level, Objects.requireNonNull(subscriber, "subscriber"));
+    /** @param events creates the starting point of each subscriber */
+    <E> Flow.Publisher<E> publisher(Supplier<Events<E>> events) {
+        return subscriber -> subscribe(events.get(), Objects.requireNonNull(subscriber, "subscriber"));
     }
 
-    /** @param path where the nodes send the entries */
-    Follower follow(String path, Delivered delivered, Level level, Consumer<? super LogEvent> handler) {
-        HandlerSubscriber subscriber = new HandlerSubscriber(handler);
-        subscribe(path, delivered, level, subscriber).thenRun(subscriber::onComplete);
+    <E> Follower follow(Events<E> events, Consumer<? super E> handler) {
+        HandlerSubscriber<E> subscriber = new HandlerSubscriber<>(handler);
+        subscribe(events, subscriber).thenRun(subscriber::onComplete);
         return subscriber;
     }
 
-    private CompletableFuture<Void> subscribe(
-            String path, Delivered delivered, Level level, Flow.Subscriber<? super LogEvent> subscriber) {
-        Following following =
-                new Following(nodes, path, delivered, level, timeoutMs, subscriber, callbacks.get()::enqueue);
+    private <E> CompletableFuture<Void> subscribe(Events<E> events, Flow.Subscriber<? super E> subscriber) {
+        Following<E> following = new Following<>(nodes, events, timeoutMs, subscriber, callbacks.get()::enqueue);
         CompletableFuture<Void> ended = following.start();
         cancelOnClose(ended, following::close);
         return ended;

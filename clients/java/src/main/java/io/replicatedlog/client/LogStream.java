@@ -1,10 +1,11 @@
 package io.replicatedlog.client;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /**
  * A named stream: the messages of the log that carry the same name, such as all events of one order. A stream exists as
@@ -23,8 +24,6 @@ import java.util.regex.Pattern;
  */
 public class LogStream {
 
-    private static final Pattern NAME = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
-
     private static final AppendOptions OPTIONS = new AppendOptions();
 
     private final LogWriter writer;
@@ -33,13 +32,9 @@ public class LogStream {
 
     /** @throws IllegalArgumentException if the log does not accept the name */
     LogStream(LogWriter writer, LogReader reader, String name) {
-        if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("Invalid name of a stream \"" + name
-                    + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..");
-        }
         this.writer = writer;
         this.reader = reader;
-        this.name = name;
+        this.name = Selection.requireName(name);
     }
 
     /** For mocks, which override every method that is called. */
@@ -65,7 +60,7 @@ public class LogStream {
      *
      * <pre>{@code
      * order.append("created", new AppendOptions().expectedEmpty()); // only as the first message
-     * order.append("shipped", new AppendOptions().expectedEnd(page.next())); // only if there is nothing new
+     * order.append("shipped", new AppendOptions().expectedEnd(all.next())); // only if there is nothing new
      * }</pre>
      *
      * @return see {@link LogClient#append(String, WriteConcern)}. If the condition does not hold, completes
@@ -74,6 +69,50 @@ public class LogStream {
      */
     public CompletionStage<Appended> append(String message, AppendOptions options) {
         return writer.append(message, name, options);
+    }
+
+    /**
+     * Appends several messages to this stream, under one key and one condition. The log stores all of them, with
+     * consecutive offsets, or none.
+     *
+     * @return see {@link #append(String, AppendOptions)}; the offset is that of the first message
+     * @throws IllegalArgumentException if there is no message, or one is too large or contains an unpaired surrogate
+     */
+    public CompletionStage<Appended> appendAll(List<String> messages, AppendOptions options) {
+        AtomicAppend append = new AtomicAppend().addAll(name, messages);
+        if (options.expectedEnd().isPresent()) {
+            append = append.expect(
+                    name, new Bookmark(options.logId(), options.expectedEnd().getAsLong()));
+        }
+        return writer.append(append, options.withoutCondition());
+    }
+
+    /**
+     * Reads all entries of this stream into memory, with every entry that was committed when the read started. Needs a
+     * primary, like an append.
+     *
+     * <pre>{@code
+     * FeedPage all = order.readAll().toCompletableFuture().join();
+     * if (!all.trimmed() && isPaid(all.entries())) {
+     *     order.append("shipped", new AppendOptions().expectedEnd(all.next()));
+     * }
+     * }</pre>
+     *
+     * @return {@link FeedPage#trimmed} says that the first entries are missing, or may be. A stream that has lost all
+     *     its entries is like one that never existed
+     */
+    public CompletionStage<FeedPage> readAll() {
+        return new Feed(reader, Selection.of(name)).readAll();
+    }
+
+    /**
+     * Reads the newest entry of this stream, with the {@linkplain FeedPage#next expected end} for an append that
+     * depends on this entry. Needs a primary, like an append.
+     *
+     * @return a page with one entry; with none if the stream is empty
+     */
+    public CompletionStage<FeedPage> readLast() {
+        return new Feed(reader, Selection.of(name)).readLast();
     }
 
     /**
@@ -89,7 +128,7 @@ public class LogStream {
     /**
      * Reads a page of this stream. A page can have fewer entries than the limit; a page without entries is the end of
      * the stream. {@link Page#next} is the offset at which the next page starts, and the
-     * {@linkplain AppendOptions#expectedEnd expected end} for an append that depends on what was read.
+     * {@linkplain AppendOptions#expectedEnd(long) expected end} for an append that depends on what was read.
      *
      * @param from the lowest offset; the stream need not have an entry there
      * @param limit the maximum number of entries, at least 1
@@ -135,8 +174,17 @@ public class LogStream {
      * @param handler see {@link LogClient#follow(long, Level, Consumer)}
      */
     public Follower follow(Position after, Consumer<? super LogEvent> handler) {
+        return reader.follow(events(Objects.requireNonNull(after, "after")), handler);
+    }
+
+    /** Follows this stream after a position. Each subscriber receives the events of {@link #follow(Position, Consumer)}. */
+    public Flow.Publisher<LogEvent> follow(Position after) {
         Objects.requireNonNull(after, "after");
-        return reader.follow(path(), new DeliveredStreamEntries(after), Level.COMMITTED, handler);
+        return reader.publisher(() -> events(after));
+    }
+
+    private LogEvents events(Position after) {
+        return new LogEvents(path(), new DeliveredStreamEntries(after), Level.COMMITTED);
     }
 
     private String path() {

@@ -2,12 +2,14 @@ package io.replicatedlog.client;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /** The appends of a client and of its streams, from the check of a message to the wait at the close. Thread-safe. */
 final class LogWriter {
@@ -30,6 +32,20 @@ final class LogWriter {
     CompletionStage<Appended> append(String message, String stream, AppendOptions options) {
         return appender.append(
                 MessageJson.of(message, maxMessageBytes), stream, Objects.requireNonNull(options, "options"));
+    }
+
+    /** @param options a condition among them concerns the whole log */
+    CompletionStage<Appended> append(AtomicAppend append, AppendOptions options) {
+        byte[] members = append.json(maxMessageBytes);
+        List<String> logIds = Stream.concat(append.logIds(), Stream.of(options.logId()))
+                .filter(id -> !id.isEmpty())
+                .distinct()
+                .toList();
+        if (logIds.size() > 1) {
+            return appender.refuse(new LogReplacedException(
+                    "The conditions come from different logs " + logIds + "; read the streams again"));
+        }
+        return appender.appendAtomic(members, logIds.isEmpty() ? options : options.inLog(logIds.get(0)));
     }
 
     CompletionStage<Void> ready() {

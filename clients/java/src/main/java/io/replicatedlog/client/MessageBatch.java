@@ -14,6 +14,8 @@ import java.util.OptionalLong;
  * <p>Messages of one stream, or without a stream, are sent as an array, which the log reads fastest. Otherwise each
  * message is a line with the name of its stream: only lines keep the order of messages whose streams alternate.
  *
+ * <p>An {@link AtomicAppend} has a request of its own. It counts as one message, so it is never split.
+ *
  * <p>Not thread-safe: guarded by the monitor of {@link Appender} until {@link #toRequest}. No message is added after
  * that call.
  */
@@ -36,6 +38,7 @@ final class MessageBatch {
     private final List<String> streams = new ArrayList<>();
 
     private boolean hasSeveralStreams;
+    private boolean isAtomic;
 
     /** The size by which the names of the streams may enlarge the body. */
     private int streamBytes;
@@ -56,7 +59,10 @@ final class MessageBatch {
      * @param maxBytes the maximum size of the body; a single message may exceed the limit
      */
     boolean accepts(AppendOptions others, int messageBytes, int maxEntries, int maxBytes) {
-        return options.canShareRequest(others) && stages.size() < maxEntries && bodyBytes() + messageBytes <= maxBytes;
+        return !isAtomic
+                && options.canShareRequest(others)
+                && stages.size() < maxEntries
+                && bodyBytes() + messageBytes <= maxBytes;
     }
 
     /**
@@ -77,6 +83,19 @@ final class MessageBatch {
         hasSeveralStreams |= !stream.equals(streams.get(0));
     }
 
+    /** Fills an empty batch. @param members the result of {@link AtomicAppend#json} */
+    void addAtomic(byte[] members, Stage<Appended> stage) {
+        isAtomic = true;
+        length = 1; // keeps the opening brace
+        reserve(members.length + 1);
+        System.arraycopy(members, 0, body, length, members.length);
+        length += members.length;
+        body[length++] = ',';
+        messageBytes = members.length;
+        stages.add(stage);
+        streams.add("");
+    }
+
     /**
      * Completes the body, and returns the request.
      *
@@ -89,10 +108,18 @@ final class MessageBatch {
             byte[] lines = lines();
             String query = "?w=" + options.w().value() + "&timeoutMs=" + waitMs;
             return new NodeRequest(
-                    PATH + query, key, end, false, OptionalLong.empty(), "application/x-ndjson", lines, lines.length);
+                    PATH + query,
+                    key,
+                    end,
+                    false,
+                    OptionalLong.empty(),
+                    "",
+                    "application/x-ndjson",
+                    lines,
+                    lines.length);
         }
         String stream = streams.get(0);
-        byte[] rest = ("]" + (stream.isEmpty() ? "" : streamMembers(stream)) + ",\"w\":"
+        byte[] rest = ((isAtomic ? "" : "]") + (stream.isEmpty() ? "" : streamMembers(stream)) + ",\"w\":"
                         + options.w().json() + ",\"timeoutMs\":" + waitMs + "}")
                 .getBytes(US_ASCII);
         length--; // the last comma
@@ -104,6 +131,7 @@ final class MessageBatch {
                 options.since().isPresent() ? options.since() : end,
                 options.since().isPresent(),
                 stream.isEmpty() ? options.expectedEnd() : OptionalLong.empty(),
+                options.logId(),
                 "application/json",
                 body,
                 length + rest.length);

@@ -10,6 +10,7 @@ import java.util.OptionalLong;
  * @param since an offset that was committed before the key was first sent; empty if unknown
  * @param isRepeated true if the log may already have the messages
  * @param expectedEnd the end that the log must have for the append; empty for no condition
+ * @param logId the log for which the request is meant; empty for any log
  * @param type the media type of the body; empty for a read
  * @param body the messages of an append, in the first {@code length} bytes; never modified
  */
@@ -19,12 +20,18 @@ record NodeRequest(
         OptionalLong since,
         boolean isRepeated,
         OptionalLong expectedEnd,
+        String logId,
         String type,
         byte[] body,
         int length) {
 
     static NodeRequest read(String path) {
-        return new NodeRequest(path, null, OptionalLong.empty(), false, OptionalLong.empty(), "", new byte[0], 0);
+        return read(path, "");
+    }
+
+    static NodeRequest read(String path, String logId) {
+        return new NodeRequest(
+                path, null, OptionalLong.empty(), false, OptionalLong.empty(), logId, "", new byte[0], 0);
     }
 
     boolean isAppend() {
@@ -39,6 +46,7 @@ record NodeRequest(
                 since,
                 isRepeated,
                 expectedEnd,
+                logId,
                 type,
                 body,
                 length);
@@ -46,6 +54,6 @@ record NodeRequest(
 
     /** Returns the request, marked as a repetition: the log may already have the messages. */
     NodeRequest asRepeated() {
-        return new NodeRequest(path, key, since, true, expectedEnd, type, body, length);
+        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body, length);
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -17,12 +18,22 @@ public sealed class RefusedException extends LogException permits LogReplacedExc
     /** -1 if the answer did not contain the end. */
     private final long end;
 
+    /** Empty if the answer named no stream; {@code null} if an earlier release has serialized the exception. */
+    private final String stream;
+
     RefusedException(ProblemDocument problem) {
         super(problem.detail(), null);
         this.status = problem.status();
         this.type = problem.type();
         this.start = problem.start();
         this.end = problem.end();
+        this.stream = problem.stream();
+    }
+
+    static RefusedException of(ProblemDocument problem) {
+        return problem.type().equals(LogReplacedException.TYPE)
+                ? new LogReplacedException(problem.detail())
+                : new RefusedException(problem);
     }
 
     /** Returns the HTTP status. */
@@ -45,9 +56,14 @@ public sealed class RefusedException extends LogException permits LogReplacedExc
 
     /**
      * Returns the end of the log, or of the {@linkplain LogStream stream}, if it differs from the
-     * {@linkplain AppendOptions#expectedEnd expected end} ({@code end-moved}).
+     * {@linkplain AppendOptions#expectedEnd(long) expected end} ({@code end-moved}).
      */
     public OptionalLong end() {
         return end < 0 ? OptionalLong.empty() : OptionalLong.of(end);
+    }
+
+    /** Returns the stream whose condition does not hold ({@code end-moved}). */
+    public Optional<String> stream() {
+        return Optional.ofNullable(stream).filter(name -> !name.isEmpty());
     }
 }

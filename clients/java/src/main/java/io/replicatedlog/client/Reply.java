@@ -4,8 +4,9 @@ package io.replicatedlog.client;
  * The answer of a node.
  *
  * @param retryAfterMs the time that the client should wait before its next request to the node; 0 if not specified
+ * @param logId the header {@code Log-Id}; empty if the answer has none
  */
-record Reply(int status, long retryAfterMs, String body) {
+record Reply(int status, long retryAfterMs, String logId, String body) {
 
     /**
      * Returns whether the request would fail on any node and at any time. Status 404 is not final: a server answers

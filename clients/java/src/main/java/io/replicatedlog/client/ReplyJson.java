@@ -7,6 +7,7 @@ import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonReaderFactory;
 import java.io.StringReader;
+import java.util.List;
 import java.util.Map;
 
 /** Parses the JSON of answers and events. */
@@ -100,6 +101,37 @@ final class ReplyJson {
                 number(page, "committed"));
     }
 
+    /** @param isLossUnreported true if any trim may have removed entries from before this page */
+    static FeedPage feedPage(Reply reply, String logId, boolean isLossUnreported) {
+        JsonObject page = object(reply.body());
+        long start = number(page, "start");
+        return new FeedPage(
+                page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
+                        .map(entry -> feedEntry(entry, logId))
+                        .toList(),
+                new Bookmark(logId, number(page, "next")),
+                page.getBoolean("trimmed", isLossUnreported && start > 0),
+                start,
+                number(page, "committed"));
+    }
+
+    static FeedEvent.Entry feedEntry(JsonObject entry, String logId) {
+        return new FeedEvent.Entry(
+                logId,
+                number(entry, "offset"),
+                number(entry, "epoch"),
+                number(entry, "timestamp"),
+                entry.getString("stream", ""),
+                entry.getString("message"));
+    }
+
+    static List<StreamInfo> streams(Reply reply) {
+        return object(reply.body()).getJsonArray("streams").getValuesAs(JsonObject.class).stream()
+                .map(stream ->
+                        new StreamInfo(stream.getString("name"), number(stream, "first"), number(stream, "last")))
+                .toList();
+    }
+
     static LogEvent.Entry entry(String json) {
         return entry(object(json));
     }
@@ -127,9 +159,10 @@ final class ReplyJson {
                             ? problem.getString("appended", "").equals("no")
                             : reply.isFinal(), // JSON of a proxy
                     optional(problem, "start"),
-                    optional(problem, "end"));
+                    optional(problem, "end"),
+                    problem.getString("stream", ""));
         } catch (JsonException e) {
-            return new ProblemDocument(reply.status(), "", "", reply.isFinal(), -1, -1);
+            return new ProblemDocument(reply.status(), "", "", reply.isFinal(), -1, -1, "");
         }
     }
 }

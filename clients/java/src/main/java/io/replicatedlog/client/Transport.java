@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 
 /** Sends requests to the nodes, which are numbered from 0. Thread-safe; no method blocks. */
 interface Transport {
@@ -19,8 +20,10 @@ interface Transport {
     /**
      * Opens a stream of server-sent events.
      *
+     * @param logId receives the header {@code Log-Id} before the body, or an empty text
      * @param events receives the body, as far as requested, if the answer is such a stream
      * @return any other answer; completes exceptionally if the stream breaks; cancelling the future ends the stream
      */
-    CompletableFuture<Reply> stream(int node, NodeRequest request, Flow.Subscriber<List<ByteBuffer>> events);
+    CompletableFuture<Reply> stream(
+            int node, NodeRequest request, Consumer<String> logId, Flow.Subscriber<List<ByteBuffer>> events);
 }

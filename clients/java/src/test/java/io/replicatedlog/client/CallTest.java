@@ -23,6 +23,7 @@ class CallTest {
             OptionalLong.empty(),
             false,
             OptionalLong.empty(),
+            "",
             "application/json",
             new byte[0],
             0);
@@ -122,7 +123,7 @@ class CallTest {
     @Test
     void shouldWaitForTheRetryAfterTimeOfANode() {
         for (int i = 0; i < 3; i++) {
-            nodes.next().reply().complete(new Reply(503, 1_000, "{\"appended\":\"no\"}"));
+            nodes.next().reply().complete(new Reply(503, 1_000, "", "{\"appended\":\"no\"}"));
         }
 
         nodes.advance(999);

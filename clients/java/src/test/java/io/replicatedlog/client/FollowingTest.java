@@ -26,8 +26,12 @@ class FollowingTest {
 
     private final ScriptedNodes nodes = new ScriptedNodes(3, true);
     private final Reader reader = new Reader();
-    private final Following following = new Following(
-            nodes.nodes(), "/api/v1/entries", new DeliveredEntries(5), Level.LOCAL, TIMEOUT_MS, reader, Runnable::run);
+    private final Following<LogEvent> following = new Following<>(
+            nodes.nodes(),
+            new LogEvents("/api/v1/entries", new DeliveredEntries(5), Level.LOCAL),
+            TIMEOUT_MS,
+            reader,
+            Runnable::run);
 
     /** Records the signals to a subscriber, in order. */
     private static final class Reader implements Flow.Subscriber<LogEvent> {
@@ -233,11 +237,9 @@ class FollowingTest {
 
     @Test
     void shouldFailIfTheLogWasReplaced() {
-        new Following(
+        new Following<>(
                         nodes.nodes(),
-                        "/api/v1/entries",
-                        new DeliveredEntries(new Position(4, 1)),
-                        Level.COMMITTED,
+                        new LogEvents("/api/v1/entries", new DeliveredEntries(new Position(4, 1)), Level.COMMITTED),
                         TIMEOUT_MS,
                         reader,
                         Runnable::run)

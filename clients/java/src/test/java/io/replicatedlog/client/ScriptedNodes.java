@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Nodes whose answers a test chooses, with a clock that the test advances. */
@@ -30,7 +31,7 @@ final class ScriptedNodes implements Transport {
             Flow.Subscriber<List<ByteBuffer>> events) {
 
         void answer(int status, String body) {
-            reply.complete(new Reply(status, 0, body));
+            reply.complete(new Reply(status, 0, "", body));
         }
 
         void stored(long offset) {
@@ -105,7 +106,8 @@ final class ScriptedNodes implements Transport {
     }
 
     @Override
-    public CompletableFuture<Reply> stream(int node, NodeRequest request, Flow.Subscriber<List<ByteBuffer>> events) {
+    public CompletableFuture<Reply> stream(
+            int node, NodeRequest request, Consumer<String> logId, Flow.Subscriber<List<ByteBuffer>> events) {
         return sent(node, request, () -> {}, events);
     }
 

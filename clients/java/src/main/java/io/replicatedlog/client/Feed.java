@@ -1,0 +1,136 @@
+package io.replicatedlog.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+
+/**
+ * The committed entries of one stream, of all streams with a prefix, or of the whole log. Entries come in the order of
+ * the log, with the names of their streams. Created by {@link LogClient#feed(String)}.
+ *
+ * <p>Reads and followers fail with a {@link LogReplacedException} if their {@link Bookmark} is of another log.
+ *
+ * <p><b>Threads.</b> As for {@link LogStream}.
+ */
+public class Feed {
+
+    /** The most entries that a node puts into a page of a stream. */
+    private static final int MAX_PAGE_ENTRIES = 10_000;
+
+    private final LogReader reader;
+    private final Selection selection;
+
+    Feed(LogReader reader, Selection selection) {
+        this.reader = reader;
+        this.selection = selection;
+    }
+
+    /** For mocks, which override every method that is called. */
+    protected Feed() {
+        this(null, null);
+    }
+
+    /**
+     * Reads a page:
+     *
+     * <pre>{@code
+     * FeedPage page;
+     * do {
+     *     page = feed.read(from, 1_000, Level.LINEARIZABLE).toCompletableFuture().join();
+     *     page.entries().forEach(this::apply);
+     *     from = page.next();
+     * } while (page.hasMore());
+     * }</pre>
+     *
+     * @param limit the maximum number of entries, from 1 to 10,000
+     * @param level {@link Level#LINEARIZABLE}; or {@link Level#COMMITTED}, which any node can answer alone, possibly
+     *     without the newest entries
+     * @return completes exceptionally with a {@link RefusedException} of the type {@code trimmed} if entries after the
+     *     bookmark were trimmed, or may have been. A read from {@link Bookmark#START} sets {@link FeedPage#trimmed} instead
+     * @throws IllegalArgumentException for {@link Level#LOCAL}
+     */
+    public CompletionStage<FeedPage> read(Bookmark from, int limit, Level level) {
+        return reader.stage(page(from, limit, level));
+    }
+
+    /**
+     * Reads a page without entries at the end of the log. The page has the id of the log, its start and its committed
+     * end. A follower from {@link FeedPage#next} receives only newer entries.
+     *
+     * @param level as for {@link #read}
+     */
+    public CompletionStage<FeedPage> readEnd(Level level) {
+        return reader.stage(page("end", "", 1, level));
+    }
+
+    /**
+     * Follows the feed from a bookmark. Each subscriber receives every entry once, in order, until the subscriber
+     * cancels or the client is closed. If a connection breaks, the client continues at another node.
+     */
+    public Flow.Publisher<FeedEvent> follow(Bookmark from) {
+        Objects.requireNonNull(from, "from");
+        return reader.publisher(() -> new FeedEvents(selection, from));
+    }
+
+    /**
+     * Follows the feed from a bookmark, and passes one event after another to a handler.
+     *
+     * @param handler see {@link LogClient#follow(long, Level, Consumer)}
+     */
+    public Follower follow(Bookmark from, Consumer<? super FeedEvent> handler) {
+        return reader.follow(new FeedEvents(selection, from), handler);
+    }
+
+    /** @see LogStream#readLast */
+    CompletionStage<FeedPage> readLast() {
+        return reader.stage(page("last", "", 1, Level.LINEARIZABLE));
+    }
+
+    /** @see LogStream#readAll */
+    CompletionStage<FeedPage> readAll() {
+        return reader.stage(all());
+    }
+
+    /** Starts again if a trim overtakes the read, so that the result has no gap. */
+    private CompletableFuture<FeedPage> all() {
+        return page(Bookmark.START, MAX_PAGE_ENTRIES, Level.LINEARIZABLE)
+                .thenCompose(first -> rest(first, first, new ArrayList<>())
+                        .exceptionallyCompose(failure -> Call.unwrap(failure) instanceof RefusedException refused
+                                        && refused.type().equals("trimmed")
+                                ? all()
+                                : CompletableFuture.failedFuture(failure)));
+    }
+
+    /** Reads up to the committed end of the first page, so that writers cannot keep the read from ending. */
+    private CompletableFuture<FeedPage> rest(FeedPage first, FeedPage latest, List<FeedEvent.Entry> entries) {
+        entries.addAll(latest.entries());
+        if (latest.next().offset() < first.committed()) {
+            return page(latest.next(), MAX_PAGE_ENTRIES, Level.LINEARIZABLE)
+                    .thenCompose(next -> rest(first, next, entries));
+        }
+        return CompletableFuture.completedFuture(
+                new FeedPage(List.copyOf(entries), latest.next(), first.trimmed(), first.start(), latest.committed()));
+    }
+
+    private CompletableFuture<FeedPage> page(Bookmark from, int limit, Level level) {
+        return page(from.offset() < 0 ? "" : Long.toString(from.offset()), from.logId(), limit, level);
+    }
+
+    /** @param from the value of the parameter; empty for the first entry that the log still has */
+    private CompletableFuture<FeedPage> page(String from, String logId, int limit, Level level) {
+        if (level == Level.LOCAL) {
+            throw new IllegalArgumentException("A feed has only committed entries: use COMMITTED or LINEARIZABLE");
+        }
+        String query = (from.isEmpty() ? "" : "from=" + from + "&") + "limit=" + limit + "&level=" + level.parameter();
+        return reader.fetch(NodeRequest.read(selection.path() + query, logId), reply -> {
+            // A node reports lost entries only for one stream, and only if it is new enough to name its log.
+            boolean isLossUnreported =
+                    from.isEmpty() && (!selection.isStream() || reply.logId().isEmpty());
+            return ReplyJson.feedPage(reply, reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported);
+        });
+    }
+}

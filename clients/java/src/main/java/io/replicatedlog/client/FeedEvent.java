@@ -1,0 +1,33 @@
+package io.replicatedlog.client;
+
+/** An event that a follower of a {@link Feed} receives. */
+public sealed interface FeedEvent {
+
+    /** Returns the place at which a reader continues after this event. */
+    Bookmark bookmark();
+
+    /**
+     * A committed entry.
+     *
+     * @param logId the id of the entry's log; empty if the node has not sent it
+     * @param timestamp the time at which the primary accepted the message, in milliseconds since 1970-01-01T00:00Z
+     * @param stream the name of the entry's stream; empty for none
+     */
+    record Entry(String logId, long offset, long epoch, long timestamp, String stream, String message)
+            implements FeedEvent {
+
+        @Override
+        public Bookmark bookmark() {
+            return new Bookmark(logId, offset + 1);
+        }
+    }
+
+    /** The log was trimmed: the feed had, or may have had, entries before the bookmark that were not delivered. */
+    record Trimmed(Bookmark bookmark) implements FeedEvent {}
+
+    /**
+     * The log has grown, but the feed has no further entry before the bookmark. A reader of a quiet feed that stores
+     * this bookmark stays ahead of trims.
+     */
+    record Progress(Bookmark bookmark) implements FeedEvent {}
+}

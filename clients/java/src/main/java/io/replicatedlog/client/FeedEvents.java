@@ -1,0 +1,67 @@
+package io.replicatedlog.client;
+
+import java.util.List;
+
+/**
+ * The events of a subscription to a {@link Feed}. Committed entries of one log never change, so an offset and the id of
+ * the log are enough to continue on any node. A bookmark without an id gets the id that the first node sends.
+ *
+ * <p>Not thread-safe.
+ */
+final class FeedEvents implements Events<FeedEvent> {
+
+    private final Selection selection;
+    private String logId;
+
+    /** The subscriber has all entries of the feed below this offset. */
+    private long next;
+
+    FeedEvents(Selection selection, Bookmark from) {
+        this.selection = selection;
+        this.logId = from.logId();
+        this.next = Math.max(0, from.offset()); // from 0, a node reports the entries that a feed has lost
+    }
+
+    @Override
+    public NodeRequest startConnection() {
+        return NodeRequest.read(selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), logId);
+    }
+
+    @Override
+    public void opened(String sent) {
+        if (logId.isEmpty()) {
+            logId = sent;
+        }
+    }
+
+    @Override
+    public List<FeedEvent> receive(EventParser.Event event) {
+        return switch (event.name()) {
+            case "entry" -> ifNew(ReplyJson.feedEntry(ReplyJson.object(event.data()), logId));
+            case "trimmed" -> ifNew(new FeedEvent.Trimmed(bookmark(event, "start")));
+            case "position" -> ifNew(new FeedEvent.Progress(bookmark(event, "next")));
+            case "cut" -> throw new LogReplacedException("The log was replaced; read it again from its start");
+            default -> List.of(); // an id alone, or an event of a later version
+        };
+    }
+
+    private Bookmark bookmark(EventParser.Event event, String member) {
+        return new Bookmark(logId, ReplyJson.number(event.data(), member));
+    }
+
+    private List<FeedEvent> ifNew(FeedEvent event) {
+        long after = event instanceof FeedEvent.Entry entry
+                ? entry.offset() + 1
+                : event.bookmark().offset();
+        if (after <= next) {
+            return List.of();
+        }
+        next = after;
+        return List.of(event);
+    }
+
+    @Override
+    public int characters(FeedEvent event) {
+        return event instanceof FeedEvent.Entry entry ? entry.message().length() : 0;
+    }
+}

@@ -1,0 +1,41 @@
+package io.replicatedlog.client;
+
+import java.util.List;
+
+/**
+ * The events of a subscription that starts at an offset or after a {@link Position}.
+ *
+ * @param path where the nodes send the entries
+ * @param delivered the entries that the subscriber already has
+ */
+record LogEvents(String path, Delivered delivered, Level level) implements Events<LogEvent> {
+
+    @Override
+    public NodeRequest startConnection() {
+        return NodeRequest.read(path + "?from=" + delivered.startConnection() + "&level=" + level.parameter());
+    }
+
+    @Override
+    public List<LogEvent> receive(EventParser.Event event) {
+        return switch (event.name()) {
+            case "entry" -> delivered.receiveEntry(ReplyJson.entry(event.data()));
+            case "cut" -> delivered.receiveCut(ReplyJson.number(event.data(), "end"));
+            case "trimmed" -> delivered.receiveTrimmed(ReplyJson.number(event.data(), "start"));
+            case EventParser.ID -> {
+                delivered.receiveExamined(Long.parseLong(event.data()));
+                yield List.of();
+            }
+            default -> List.of(); // an event of a later version
+        };
+    }
+
+    @Override
+    public boolean mustReconnect() {
+        return delivered.mustReconnect();
+    }
+
+    @Override
+    public int characters(LogEvent event) {
+        return event instanceof LogEvent.Entry entry ? entry.message().length() : 0;
+    }
+}
