@@ -16,6 +16,11 @@ final class FeedEvents implements Events<FeedEvent> {
     /** The subscriber has all entries of the feed below this offset. */
     private long next;
 
+    /** Set once a connection without the id of the log was given up. */
+    private boolean hasAskedAgain;
+
+    private boolean mustReconnect;
+
     FeedEvents(Selection selection, Bookmark from) {
         this.selection = selection;
         this.logId = from.logId();
@@ -24,6 +29,7 @@ final class FeedEvents implements Events<FeedEvent> {
 
     @Override
     public NodeRequest startConnection() {
+        mustReconnect = false;
         return NodeRequest.read(selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), logId);
     }
 
@@ -56,8 +62,18 @@ final class FeedEvents implements Events<FeedEvent> {
         if (after <= next) {
             return List.of();
         }
+        if (logId.isEmpty() && !hasAskedAgain) { // a node that had no log when the connection started has one now
+            hasAskedAgain = true;
+            mustReconnect = true;
+            return List.of();
+        }
         next = after;
         return List.of(event);
+    }
+
+    @Override
+    public boolean mustReconnect() {
+        return mustReconnect;
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.replicatedlog.client.FeedEvent.Entry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -195,6 +196,19 @@ class FeedTest {
                         "entries?prefix=order-&from=0&level=committed null",
                         "entries?prefix=order-&from=10&level=committed log-1",
                         "entries?prefix=order-&from=20&level=committed log-1");
+    }
+
+    /** The first connection starts before the node has a log. A node of an earlier release never names its log. */
+    @ParameterizedTest
+    @ValueSource(strings = {LOG, ""})
+    void shouldAskOnceMoreForTheIdOfTheLog(String logId) {
+        answers.add(new Answer(200, "", event("entry", json(9))));
+        answers.add(new Answer(200, logId, event("entry", json(9))));
+        CompletableFuture<FeedEvent> first = new CompletableFuture<>();
+
+        client.feed().follow(Bookmark.START, first::complete);
+
+        assertThat(first.join().bookmark()).isEqualTo(new Bookmark(logId, 10));
     }
 
     @ParameterizedTest
