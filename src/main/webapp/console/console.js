@@ -100,7 +100,7 @@ function offer(select, options, chosen) {
   if (chosen) select.value = chosen;
 }
 
-/** Shows the entries of one stream; without a name, those of the whole log. */
+/** Shows the entries of one stream, or of a prefix such as order-*; without a name, those of the whole log. */
 function choose(stream) {
   if (stream === tail.stream) return;
   $('stream').value = stream;
@@ -123,7 +123,7 @@ function pause(now) {
 /** Offers the first streams whose names begin with the typed text. */
 async function suggest({ target }) {
   const typed = target.value;
-  const { streams } = await json(`api/v1/streams?limit=20&prefix=${encodeURIComponent(typed)}`).catch(() => ({ streams: [] }));
+  const { streams } = await json(`api/v1/streams?limit=20&prefix=${encodeURIComponent(typed.replace('*', ''))}`).catch(() => ({ streams: [] }));
   if (target.value === typed) offer($('streams'), streams.map(({ name }) => [name, name]));
 }
 

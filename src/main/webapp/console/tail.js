@@ -20,7 +20,7 @@ export class Tail {
     this.state = state;
     this.heard = heard;
     this.level = 'local';
-    /** The name of the shown stream; empty for the whole log. */
+    /** The name of the shown stream, or a prefix with an asterisk; empty for the whole log. */
     this.stream = '';
     this.paused = false;
     this.search = '';
@@ -29,6 +29,10 @@ export class Tail {
     this.held = [];
     this.drawing = null;
     this.run = new AbortController();
+  }
+
+  get isPrefix() {
+    return this.stream.endsWith('*');
   }
 
   /** Follows the log or the stream from a little before its end. */
@@ -43,7 +47,7 @@ export class Tail {
     for (let length = BEFORE_THE_END; ; length *= 10) {
       const from = Math.max(start, end - length);
       const { entries, next } = await json(this.request(from, BEFORE_THE_END));
-      const isFull = entries.length === BEFORE_THE_END || next < end; // large messages fill a page earlier
+      const isFull = entries.length === BEFORE_THE_END || next < end; // large messages or a long search end a page earlier
       if (isFull || from === start) return from;
     }
   }
@@ -51,6 +55,7 @@ export class Tail {
   /** The path of a request for entries; without a limit, to follow them. */
   request(from, limit) {
     const most = limit ? `&limit=${limit}` : '';
+    if (this.isPrefix) return `api/v1/entries?prefix=${encodeURIComponent(this.stream.slice(0, -1))}&from=${from}${most}`;
     return this.stream ? `api/v1/streams/${encodeURIComponent(this.stream)}?from=${from}${most}`
       : `api/v1/entries?from=${from}${most}&level=${this.level}`;
   }
@@ -60,12 +65,16 @@ export class Tail {
     this.reset(offset);
     const { signal } = this.run;
     try {
-      const page = await json(this.path);
+      let page = await json(this.path);
+      while (this.isPrefix && page.entries.length === 0 && page.next < page.committed && !signal.aborted) {
+        page = await json(this.request(page.next, MOST_ROWS)); // the node searches only a part of the log for each request
+      }
       if (signal.aborted) return; // another jump has started
       this.next = page.next;
       this.add(page.entries.map(shortened));
       this.box.scrollTop = 0;
       this.problem = page.entries.length > 0 ? null
+        : this.isPrefix ? `These streams have no entry from ${offset} on`
         : this.stream ? `The stream has no entry from ${offset} on` : `No entry at ${offset}: the log ends at ${page.end}`;
     } catch (e) {
       this.problem = e instanceof Refused ? e.message : 'No answer';
@@ -83,7 +92,7 @@ export class Tail {
     this.follows = false;
     this.wants = false;
     this.next = from;
-    this.path = this.request(from ?? 'last', MOST_ROWS);
+    this.path = this.request(from ?? (this.isPrefix ? 'end' : 'last'), MOST_ROWS);
   }
 
   pause(now) {
@@ -146,6 +155,8 @@ export class Tail {
       if (name === 'cut') return { note: `The log was truncated, and ends at ${told.end} now` };
       return name === 'trimmed' ? { note: `The log was trimmed, and starts at ${told.start} now` } : told;
     });
+    const last = events.at(-1);
+    if (this.isPrefix && last?.name === 'position') this.next = JSON.parse(last.data).next; // a new connection need not search again
     this.held = this.held.concat(entries.slice(-MOST_ROWS).map(shortened)).slice(-MOST_ROWS);
     this.drawing ??= requestAnimationFrame(() => this.draw());
     this.heard(entries.filter((entry) => !entry.note));
@@ -166,7 +177,7 @@ export class Tail {
       const taken = element('time', '', time(entry.timestamp));
       taken.title = new Date(entry.timestamp).toLocaleString();
       row.append(element('span', 'offset', String(entry.offset)), taken);
-      if (entry.stream && !this.stream) row.append(this.link(entry.stream));
+      if (entry.stream && entry.stream !== this.stream) row.append(this.link(entry.stream));
       row.append(element('span', 'message', entry.message));
       if (entry.length > SHOWN) row.append(this.rest(entry, row));
     }
@@ -206,7 +217,8 @@ export class Tail {
     const found = this.search ? `, ${shown} match the search` : '';
     const doing = this.paused ? `Paused, ${this.held.length} new entries`
       : this.problem ? this.problem
-      : this.follows && this.stream && this.next !== null && this.rows.children.length === 0 ? 'The stream has no entries'
+      : this.follows && this.stream && this.next !== null && this.rows.children.length === 0
+        ? (this.isPrefix ? 'These streams have no recent entries' : 'The stream has no entries')
       : this.follows && !this.stream && this.next === 0 ? 'The log is empty: append the first message above'
       : this.follows ? 'Following'
       : this.wants ? 'Not connected; trying again' : 'Not following';

@@ -347,6 +347,30 @@ class ConsoleIT {
         assertThat(find("#level").isDisplayed()).isTrue();
     }
 
+    @Test
+    void shouldFollowAPrefix() {
+        long first = appendTo("parcel-1", "packed");
+        appendTo("pallet-1", "another kind");
+        cluster.primary().client().post("/api/v1/append", LogClient.bulk("between", 1_000, 3));
+        long second = appendTo("parcel-2", "packed");
+
+        find("#stream").sendKeys("parcel-*", Keys.ENTER);
+        awaitOffsets(first, second);
+        appendTo("pallet-1", "unseen");
+        long third = appendTo("parcel-1", "sent");
+        awaitOffsets(first, second, third);
+
+        find("#jump").sendKeys(Long.toString(first + 1), Keys.ENTER);
+        awaitOffsets(second, third);
+        find("#tail-curl").click();
+        assertThat(find("#tail .command").getDomProperty("value"))
+                .isEqualTo("curl '" + cluster.primary().url() + "/api/v1/entries?prefix=parcel-&from=" + (first + 1)
+                        + "&limit=1000'");
+
+        find("#entries li:last-child .stream").sendKeys(Keys.ENTER);
+        awaitOffsets(first, third);
+    }
+
     /** @return the offset */
     private static long appendTo(String stream, String message) {
         return cluster.primary()
