@@ -74,14 +74,25 @@ public final class PrimaryAppends {
         if (!append.key().isEmpty()) {
             keys.prepare(append.key());
         }
-        while (true) {
-            StreamTails.Lookup streams = tails.lookUp(append.streams());
-            synchronized (primary) {
-                if (!tails.isOutdated(streams)) {
-                    return take(append, streams, deadlineMs);
-                }
+        try {
+            return lookUpAndTake(append, deadlineMs);
+        } catch (AppendRefusedException e) {
+            if (e.reason() != Reason.TOO_MANY_STREAMS) {
+                throw e;
+            }
+            tails.forgetTrimmed();
+            return lookUpAndTake(append, deadlineMs);
+        }
+    }
+
+    private AcceptedAppend lookUpAndTake(Append append, long deadlineMs) {
+        StreamTails.Lookup streams = tails.lookUp(append.streams());
+        synchronized (primary) {
+            if (!tails.isOutdated(streams)) {
+                return take(append, streams, deadlineMs);
             }
         }
+        return tails.pinned(() -> lookUpAndTake(append, deadlineMs));
     }
 
     private AcceptedAppend take(Append append, StreamTails.Lookup streams, long deadlineMs) {

@@ -1,5 +1,7 @@
 package io.replicatedlog.primary;
 
+import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicInteger;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.streams.LastOffsets;
@@ -44,7 +46,9 @@ final class StreamTails {
     /** The number of epochs that have started. */
     private volatile long epochs;
 
-    private volatile boolean isNearLimit;
+    /** The number of look-ups for which no offsets may be dropped. */
+    private final AtomicInteger pins = new AtomicInteger();
+
     private int enough = ENOUGH;
 
     /**
@@ -73,16 +77,28 @@ final class StreamTails {
         long epoch = epochs;
         long needed = from;
         Set<String> names = streams.distinctNames();
-        if (isNearLimit || committed.count() + names.size() > maxStreams) {
-            committed.forgetTrimmed();
-        }
-        LastOffsets last = committed.lookUp(names, needed);
+        LastOffsets last = committed.lookUp(names, needed, !streams.expected().isEmpty());
         return new Lookup(last, names, epoch, last.end() >= needed);
     }
 
     /** Returns whether an append must look up its streams again, because this object has changed since. */
     boolean isOutdated(Lookup lookup) {
         return !lookup.names().isEmpty() && (lookup.epochs() != epochs || lookup.wasEnough() && !isKnown(lookup));
+    }
+
+    /** Runs a step whose look-up does not become outdated, however long it takes. Needs no monitor. */
+    <T> T pinned(Supplier<T> step) {
+        pins.incrementAndGet();
+        try {
+            return step.get();
+        } finally {
+            pins.decrementAndGet();
+        }
+    }
+
+    /** Makes room below the limit of streams, if some are trimmed. Must be called without the monitor. */
+    void forgetTrimmed() {
+        committed.forgetTrimmed();
     }
 
     private boolean isKnown(Lookup lookup) {
@@ -122,7 +138,6 @@ final class StreamTails {
     }
 
     private void checkNumber(AppendStreams streams, Lookup lookup) {
-        isNearLimit = true;
         long more = streams.names().stream()
                 .filter(name -> !name.isEmpty() && last(name, lookup) < 0)
                 .distinct()
@@ -170,7 +185,7 @@ final class StreamTails {
                 created.add(first + i);
             }
         }
-        if (appended.size() > enough) {
+        if (appended.size() > (pins.get() == 0 ? enough : MOST)) {
             dropIndexed();
             if (appended.size() > MOST) {
                 dropAll(first + names.size());

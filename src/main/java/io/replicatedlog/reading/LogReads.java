@@ -26,8 +26,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
         Found found = find(source, request, offset(source, request.from()), false);
         long next = found.page().next();
         if (request.waitMs() == 0
-                || !found.page().entries().isEmpty()
-                || !source.hasGaps() && source.end() > next // the limit is 0
+                || !found.isNothing()
                 || replaced.endBefore(next, replaced.now()).isPresent()) {
             return CompletableFuture.completedFuture(excerpt(source, request, found));
         }
@@ -39,8 +38,13 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
         return wait.answer.thenApply(last -> excerpt(source, request, last));
     }
 
-    /** The first page of an answer, and {@link Excerpt#isTrimmed}. */
-    private record Found(Page page, boolean isTrimmed) {}
+    /**
+     * The first page of an answer.
+     *
+     * @param isNothing whether the page is empty and has reached the end of the source
+     * @param isTrimmed as in {@link Excerpt}
+     */
+    private record Found(Page page, boolean isNothing, boolean isTrimmed) {}
 
     /** The wait of one read. It continues after entries that the source omits. */
     private static final class Wait {
@@ -72,7 +76,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
             wait.thenRunAsync(
                             () -> {
                                 Found found = find(source, request, next, empty.isTrimmed());
-                                if (found.page().entries().isEmpty()
+                                if (found.isNothing()
                                         && found.page().next() > next
                                         && !over.isDone()) {
                                     after(found);
@@ -111,11 +115,11 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
     private static Found find(EntrySource source, ReadRequest request, long from, boolean isTrimmed) {
         int most = (int) Math.min(request.limit(), ReadRequest.MAX_PAGE_ENTRIES);
         try {
-            return new Found(
-                    request.from() == ReadRequest.NEWEST
-                            ? source.newest()
-                            : source.page(from, most, ReadRequest.PAGE_BYTES),
-                    isTrimmed);
+            long end = source.end();
+            Page page = request.from() == ReadRequest.NEWEST
+                    ? source.newest()
+                    : source.page(from, most, ReadRequest.PAGE_BYTES);
+            return new Found(page, page.entries().isEmpty() && page.next() >= end, isTrimmed);
         } catch (TrimmedException e) {
             if (request.from() != ReadRequest.START || !source.hasGaps()) {
                 throw e;

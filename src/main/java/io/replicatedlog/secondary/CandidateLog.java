@@ -36,6 +36,9 @@ final class CandidateLog {
         prepare(epoch);
         long same = comparison.sameUntil(records, Math.min(records.end(), log.end()));
         if (same < records.end()) {
+            if (records.version() > store.load().recordVersion()) {
+                store.update(identity -> identity.withRecords(records.version()));
+            }
             truncateTo(same);
             log.append(records.from(same));
         }

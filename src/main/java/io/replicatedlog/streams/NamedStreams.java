@@ -37,6 +37,9 @@ public final class NamedStreams {
     /** Building the index is logged from its start if it lacks more entries. */
     private static final int MANY_ENTRIES = 250_000;
 
+    /** The time for which appends without a condition wait for an index that is being built. */
+    private static final long PATIENCE_MS = 2_000;
+
     private final Source source;
     private final Log log;
     private final SortedStore store;
@@ -49,6 +52,9 @@ public final class NamedStreams {
 
     /** One object, by which waiting readers share their check. */
     private final Runnable extendIndex;
+
+    /** The start of the running task that extends the index; the highest number if none runs. */
+    private volatile long extendingSinceMs = Long.MAX_VALUE;
 
     private volatile boolean isClosed;
 
@@ -86,7 +92,11 @@ public final class NamedStreams {
                 limits,
                 (name, offset) -> readers.reached(name, offset + 1));
         this.sweeps = new IndexSweeps(log, index, store, limits, clock);
-        this.extending = new WakeableTask(executor, () -> attempt(this::extend));
+        this.extending = new WakeableTask(executor, () -> {
+            extendingSinceMs = clock.nowMs();
+            attempt(this::extend);
+            extendingSinceMs = Long.MAX_VALUE;
+        });
         this.upkeep = new WakeableTask(executor, () -> attempt(this::saveAndSweep));
         this.extendIndex = extending::wake;
     }
@@ -177,12 +187,14 @@ public final class NamedStreams {
      * Looks up the last entry of streams; may wait for the disk.
      *
      * @param needed the result is of use only if it reaches this offset
+     * @param isRequired whether the caller can do nothing without the result, and waits longer
      * @return {@link LastOffsets#UNKNOWN} while the index is being built, or cannot be read
      */
-    public LastOffsets lookUp(Set<String> names, long needed) {
+    public LastOffsets lookUp(Set<String> names, long needed, boolean isRequired) {
         try {
             if (knownEnd() < Math.max(needed, source.committedEnd() - FEW_ENTRIES)) {
-                index.catchUp();
+                long sinceMs = Math.min(clock.nowMs(), extendingSinceMs);
+                index.catchUp(() -> !isRequired && knownEnd() < needed && clock.nowMs() - sinceMs > PATIENCE_MS);
             }
             return index.ask(
                     0,
@@ -212,7 +224,7 @@ public final class NamedStreams {
     }
 
     /** Forgets the streams whose entries are all trimmed, without delay; may wait for the disk. */
-    public void forgetTrimmed() {
+    public synchronized void forgetTrimmed() {
         long start = log.start();
         if (index.state().filter(state -> state.sweptTo() < start).isPresent()) {
             attempt(() -> index.sweep(start));

@@ -1,5 +1,8 @@
 package io.replicatedlog.streams;
 
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.io.File;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.StorageException;
@@ -40,6 +43,9 @@ public final class RocksStore implements SortedStore {
 
     /** {@code null} while no files are open. */
     private volatile RocksDatabase open;
+
+    /** RocksDB's number of the last write. Files that are opened again must have that write. */
+    private volatile long written;
 
     private volatile boolean isClosed;
 
@@ -93,6 +99,7 @@ public final class RocksStore implements SortedStore {
                     }
                 }
                 database.write(batch);
+ written = database.db().getLatestSequenceNumber();
             }
             return null;
         });
@@ -100,6 +107,10 @@ public final class RocksStore implements SortedStore {
 
     @Override
     public void compact() {
+        File[] files = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
+        if (folder.toFile().getUsableSpace() < Stream.of(files).mapToLong(File::length).sum()) {
+            return; // the copy could fill the disk; later writes free the space in small steps
+        }
         call(true, database -> {
             database.compact();
             return null;
@@ -115,6 +126,7 @@ public final class RocksStore implements SortedStore {
             // Without this file the rest is no database, so a crash cannot leave a part of the content.
             Files.deleteIfExists(folder.resolve("CURRENT"));
             RocksLibrary.delete(folder);
+            written = 0;
             for (Path file : former) {
                 Files.delete(file);
             }
@@ -132,7 +144,7 @@ public final class RocksStore implements SortedStore {
     }
 
     private boolean exists() {
-        return open != null || Files.exists(folder);
+        return open != null || written > 0 || Files.exists(folder);
     }
 
     private boolean hasSpace() {
@@ -182,7 +194,12 @@ public final class RocksStore implements SortedStore {
             throw failed(new IOException("the node is stopping"));
         }
         try {
-            return Files.exists(folder) ? RocksDatabase.open(folder, false, isWritable) : create();
+            RocksDatabase database = Files.exists(folder) ? RocksDatabase.open(folder, false, isWritable) : create();
+            if (database.db().getLatestSequenceNumber() < written) {
+                database.close();
+                throw new DamagedStoreException("the files lack the last writes");
+            }
+            return database;
         } catch (IOException e) {
             throw failed(e);
         } catch (RocksDBException e) {
@@ -216,13 +233,13 @@ public final class RocksStore implements SortedStore {
         }
     }
 
-    /** Only an error of the system may pass, unless it is about a missing file. */
+    /** Only an error of the system may pass, unless it is about a missing or unreadable file. */
     private RuntimeException failure(RocksDBException e) {
         Status.Code code =
                 e.getStatus() == null ? Status.Code.IOError : e.getStatus().getCode();
         boolean isDamage = switch (code) {
             case Corruption, NotFound, NotSupported, InvalidArgument -> true;
-            default -> String.valueOf(e.getMessage()).contains("No such file");
+            default -> String.valueOf(e.getMessage()).matches("(?s).*(No such file|While pread.*Input/output error).*");
         };
         return isDamage ? new DamagedStoreException(e.getMessage()) : failed(new IOException(e.getMessage(), e));
     }

@@ -1,5 +1,6 @@
 package io.replicatedlog.streams;
 
+import java.util.function.BooleanSupplier;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
@@ -104,10 +105,15 @@ final class StreamIndex {
      * @throws IndexBehindException if they are too many for a request to wait
      */
     long catchUp() {
+        return catchUp(() -> false);
+    }
+
+    /** As {@link #catchUp()}; also fails once the caller has no more time. */
+    long catchUp(BooleanSupplier isLate) {
         long wanted = committedEnd.getAsLong();
         while (announced < wanted || state().filter(this::isOfLog).isEmpty()) {
             long lag = wanted - state().map(IndexState::end).orElse(wanted);
-            if (lag > limits.maxLagEntries()) {
+            if (lag > limits.maxLagEntries() || isLate.getAsBoolean()) {
                 throw new IndexBehindException(lag);
             }
             if (!extend(wanted)) {
@@ -151,7 +157,7 @@ final class StreamIndex {
     }
 
     private void makeRoom() {
-        if (store.unsaved() >= limits.bufferedValues()) {
+        if (store.unsaved() >= (unwritable == null ? limits.bufferedValues() : limits.maxUnsavedValues())) {
             trySave();
         }
         if (store.unsaved() >= limits.maxUnsavedValues()) {

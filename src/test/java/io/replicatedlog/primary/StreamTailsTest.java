@@ -74,6 +74,7 @@ class StreamTailsTest {
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.TOO_MANY_STREAMS));
         assertThatCode(() -> check(List.of("a", "b"))).doesNotThrowAnyException();
         log.trim(2);
+        tails.forgetTrimmed();
         assertThatCode(() -> check(List.of("d", "e"))).doesNotThrowAnyException();
         assertThatThrownBy(() -> check(List.of("d", "e", "f"))).isInstanceOf(AppendRefusedException.class);
     }

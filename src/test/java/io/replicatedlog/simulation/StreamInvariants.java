@@ -42,8 +42,11 @@ final class StreamInvariants {
         });
     }
 
-    /** Checks that records of version 2 exist only in a log whose members have all agreed to them. */
+    /** Checks that records of version 2 exist only in a log whose members have all agreed to them, and are declared. */
     void checkSent(Batch batch) {
+        run.invariants.check(() -> assertThat(batch.records().version())
+                .as("the version of the records that %s sends", node)
+                .isLessThanOrEqualTo(batch.recordVersion()));
         run.invariants.check(() -> assertThat(batch.records().version() == 1
                         || node.members().stream().allMatch(Node::isUpgraded))
                 .as("all members read the records that %s sends", node)
