@@ -455,7 +455,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What ./lab peers measures this log beside. -->
+    <!-- What ./lab brokers measures this log beside. -->
     <profile>
       <id>peers</id>
       <properties>

@@ -83,6 +83,44 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
         "507": { $ref: "#/components/responses/problem" }
 
+  /api/v1/appends:
+    post:
+      tags: [Log]
+      summary: Make independent appends in one request
+      description: >-
+        Each line is the JSON of one append, with the optional members key, since, expectEnd and logId in place of the headers
+        Idempotency-Key, Idempotency-Since, If-Match and Log-Id. The appends are applied in order; at most 1,000, with 10,000
+        messages in all. A malformed request stores nothing.
+      requestBody:
+        required: true
+        content:
+          application/x-ndjson:
+            schema: { type: string }
+            examples:
+              two:
+                value: |
+                  {"message":"placed","stream":"order-17","expect":{"order-17":null},"key":"first"}
+                  {"message":"hello","key":"second"}
+      responses:
+        "200":
+          description: >-
+            A line for each append: its answer, or a problem document. After a problem with the status 429, 503 or 507, the
+            later appends are not attempted, and have the problem skipped
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
+          content:
+            application/x-ndjson:
+              schema: { type: string }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
   /api/v1/messages:
     get:
       tags: [Log]
@@ -928,8 +966,8 @@ components:
       name: prefix
       in: query
       description: >-
-        Only the committed entries of all streams whose names start with this text. The answer has the form of a stream's,
-        and a page can be empty before the end
+        Only the committed entries of all streams whose names start with this text. Offsets have gaps, and a page can
+        be empty before the end
       schema: { type: string }
     messagesFrom:
       name: from
@@ -1284,7 +1322,7 @@ components:
 
     Entries:
       type: object
-      required: [entries, next, start, committed]
+      required: [entries, next, start, end, committed]
       properties:
         entries:
           type: array
@@ -1302,7 +1340,7 @@ components:
         end:
           type: integer
           format: int64
-          description: The end offset at the requested level; absent with prefix
+          description: The end offset at the requested level
           examples: [18]
         committed:
           type: integer
@@ -1924,6 +1962,7 @@ components:
             - urn:replicated-log:problem:too-large
             - urn:replicated-log:problem:unsupported-media-type
             - urn:replicated-log:problem:key-reused
+            - urn:replicated-log:problem:skipped
             - urn:replicated-log:problem:too-many-waiting
             - urn:replicated-log:problem:too-many-readers
             - urn:replicated-log:problem:internal

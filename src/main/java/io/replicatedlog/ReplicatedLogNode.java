@@ -11,8 +11,8 @@ import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.Acknowledgements;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendDeadlines;
+import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.AppendRefusedException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.Backoff;
 import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.primary.IdempotencyWindow;
@@ -96,8 +96,7 @@ public final class ReplicatedLogNode {
     private final Heartbeats heartbeats;
     private final NodeIds ids;
     private final Replication replication;
-    private final GroupCommit groupCommit;
-    private final AppendDeadlines deadlines;
+    private final AppendIntake intake;
     private final Leadership leadership;
     private final MemberReadiness readiness;
     private final LinearizableReads reads;
@@ -260,8 +259,15 @@ public final class ReplicatedLogNode {
                 heartbeat -> replication().onHeartbeat(heartbeat));
         ids = new NodeIds(self, storage.identity().load().node());
         replication = newReplication(connections);
-        groupCommit = newGroupCommit();
-        deadlines = new AppendDeadlines(pending, runtime.scheduler(), runtime.clock());
+        intake = new AppendIntake(
+                primaryLog,
+                readOnlyMode,
+                newGroupCommit(),
+                replication,
+                new AppendDeadlines(pending, runtime.scheduler(), runtime.clock()),
+                runtime.clock(),
+                bounds.maxWaitMs(),
+                this::moved);
 
         leadership = newLeadership(identity, liveness, connections);
         readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
@@ -380,6 +386,7 @@ public final class ReplicatedLogNode {
                         new QuorumWatch(config.quorum(), readOnlyMode),
                         readOnlyMode,
                         runtime.clock(),
+                        runtime.scheduler(),
                         this::moved,
                         this::established,
                         (over, by) -> leadership().onFenced(over, by)));
@@ -412,8 +419,9 @@ public final class ReplicatedLogNode {
                 new GroupCommit.Listener() {
                     @Override
                     public void forced(long entries, long nanos) {
-                        listener.forced(entries, nanos);
                         moved();
+                        replication.forced();
+                        listener.forced(entries, nanos);
                     }
 
                     @Override
@@ -473,19 +481,12 @@ public final class ReplicatedLogNode {
      * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryAppends#append}; nothing was stored
      */
     public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
-        readOnlyMode.reason().ifPresent(reason -> {
-            throw new AppendRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
-        });
-        int waitMs = Math.min(timeoutMs.orElse(bounds.maxWaitMs()), bounds.maxWaitMs());
-        AcceptedAppend accepted =
-                primaryLog.appends().append(append, runtime.clock().nowMs() + waitMs);
-        groupCommit.wake();
-        replication.wake();
-        moved(); // a log in memory needs no force
-        if (!accepted.outcome().toCompletableFuture().isDone()) {
-            deadlines.schedule();
-        }
-        return accepted;
+        return intake.take(request -> request.append(append, timeoutMs));
+    }
+
+    /** Accepts several independent appends as one request. */
+    public AppendIntake intake() {
+        return intake;
     }
 
     /**

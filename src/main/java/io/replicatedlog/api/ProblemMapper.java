@@ -129,7 +129,8 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
         return problem(failure).response();
     }
 
-    static Problem problem(Throwable failure) {
+    /** The problem for an exception of this application. */
+    public static Problem problem(Throwable failure) {
         return RULES.stream()
                 .filter(rule -> rule.failure().isInstance(failure))
                 .findFirst()
@@ -141,6 +142,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
         return switch (reason) {
             case READ_ONLY -> ProblemType.READ_ONLY;
             case TOO_MANY_WAITING -> ProblemType.TOO_MANY_WAITING;
+            case SKIPPED -> ProblemType.SKIPPED;
             case STOPPING -> ProblemType.STOPPING;
             case KEY_REUSED -> ProblemType.KEY_REUSED;
             case KEY_FORGOTTEN -> ProblemType.KEY_FORGOTTEN;

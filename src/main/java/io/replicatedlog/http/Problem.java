@@ -4,7 +4,9 @@ import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * A problem document (RFC 9457) and the response with it. Immutable.
@@ -67,16 +69,22 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
     }
 
     public Response response() {
-        Response.ResponseBuilder response =
-                Response.status(status).type(MEDIA_TYPE).entity(document());
+        Response.ResponseBuilder response = Response.status(status).entity(document());
+        headers(status, appended == Appended.UNKNOWN).forEach(response::header);
+        return response.build();
+    }
+
+    /** The headers of the response with a problem. */
+    public static Map<String, String> headers(int status, boolean isOutcomeUnknown) {
+        Map<String, String> headers = new HashMap<>(Map.of(HttpHeaders.CONTENT_TYPE, MEDIA_TYPE));
         if (status == 401) {
-            response.header(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
+            headers.put(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
         }
         // No Retry-After if the outcome of an append is unknown: a retry may store the messages twice.
-        if ((status == 429 || status == 503) && appended != Appended.UNKNOWN) {
-            response.header(HttpHeaders.RETRY_AFTER, RETRY_AFTER_S);
+        if ((status == 429 || status == 503) && !isOutcomeUnknown) {
+            headers.put(HttpHeaders.RETRY_AFTER, String.valueOf(RETRY_AFTER_S));
         }
-        return response.build();
+        return headers;
     }
 
     /** The document as JSON text, for callers outside of JAX-RS. */

@@ -35,6 +35,7 @@ public enum ProblemType {
     TOO_LARGE(413, "The message or the request is too large"),
     UNSUPPORTED_MEDIA_TYPE(415, "The media type of the body is not supported"),
     KEY_REUSED(422, "The Idempotency-Key belongs to a different append"),
+    SKIPPED(424, "An earlier append of the request must be repeated first"),
     TOO_MANY_WAITING(429, "Too many appends are waiting"),
     TOO_MANY_READERS(429, "Too many readers are waiting"),
     INTERNAL(500, "Internal error"),

@@ -3,7 +3,7 @@ package io.replicatedlog.lifecycle;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.api.append.AppendForwarder;
+import io.replicatedlog.api.forward.AppendForwarder;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.runtime.Clock;

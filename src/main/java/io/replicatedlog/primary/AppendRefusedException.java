@@ -19,7 +19,14 @@ public final class AppendRefusedException extends ReplicatedLogException {
         /** The idempotency key may have been forgotten, so an earlier request may have stored the append. */
         KEY_FORGOTTEN,
         /** The limit of streams is reached. */
-        TOO_MANY_STREAMS
+        TOO_MANY_STREAMS,
+        /** An earlier append of the same request must be repeated first. */
+        SKIPPED;
+
+        /** Returns whether a client gives the append up, and does not repeat it. */
+        boolean isFinal() {
+            return this == KEY_REUSED || this == KEY_FORGOTTEN || this == TOO_MANY_STREAMS;
+        }
     }
 
     private final Reason reason;

@@ -1,28 +1,35 @@
 package io.replicatedlog.primary;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 
 /**
- * Delays a step for a moment so that it covers more entries: a replicate call or a force costs nearly the same for one
- * entry as for fifty. The step waits for as many entries as the previous one covered, within bounds. So single appends
- * never wait, and under load the batches grow.
+ * Delays a step for a moment so that it covers more requests: a replicate call or a force costs nearly the same for one
+ * entry as for fifty. The step waits for as many requests as the previous one covered, within bounds. So a single client
+ * never waits, whatever the size of its requests, and with many clients the batches grow.
  *
  * <p>Thread-safe. One thread at a time runs the steps; any number of threads append.
  */
 final class BatchDelay {
 
-    /** The recommended longest wait, in nanoseconds: about one call to another machine. */
-    static final long MAX_NS = 1_000_000;
-
     /** A step with this many entries need not wait: its own cost no longer matters. */
     private static final int ENOUGH = 500;
 
-    private final long mostNs;
-    private volatile int served;
-    private volatile long wantedEnd;
+    /** After a pause of this many longest waits, the clients of the previous step are not expected again. */
+    private static final int PAUSE_WAITS = 20;
 
-    /** The thread that waits for {@link #wantedEnd}; {@code null} if none waits. */
+    private final long mostNs;
+    private final AtomicLong requests = new AtomicLong();
+
+    /** The number of requests when the previous step started, and how many of them were new. */
+    private long covered;
+
+    private long served;
+    private long servedNs;
+
+    private volatile long wanted;
+
+    /** The thread that waits for {@link #wanted} requests; {@code null} if none waits. */
     private volatile Thread waiting;
 
     /** @param mostNs the longest wait, in nanoseconds */
@@ -31,36 +38,32 @@ final class BatchDelay {
     }
 
     /**
-     * Waits until the step covers enough entries, or the longest wait is over.
+     * Waits until the step covers enough requests, or the longest wait is over.
      *
-     * @param from the first entry that the step will cover
-     * @param end supplies the present end of the log
+     * @param entries the number that the step would cover now
      */
-    void await(long from, LongSupplier end) {
-        wantedEnd = from + served;
-        if (end.getAsLong() >= wantedEnd) {
-            return;
-        }
-        waiting = Thread.currentThread();
+    void await(long entries) {
         long startNs = System.nanoTime();
-        long waited = 0;
-        while (waited < mostNs && end.getAsLong() < wantedEnd) {
-            LockSupport.parkNanos(this, mostNs - waited);
-            waited = System.nanoTime() - startNs;
+        wanted = covered + served;
+        if (served > 1 && entries < ENOUGH && startNs - servedNs < PAUSE_WAITS * mostNs) {
+            waiting = Thread.currentThread();
+            for (long waited = 0; waited < mostNs && requests.get() < wanted; waited = System.nanoTime() - startNs) {
+                LockSupport.parkNanos(this, mostNs - waited);
+            }
+            waiting = null;
         }
-        waiting = null;
+        long now = requests.get();
+        served = now - covered;
+        covered = now;
+        servedNs = startNs;
     }
 
-    /** Ends the wait if the log is long enough. Call it after each append, with the end of the log. */
-    void appended(long end) {
+    /** Counts a request whose entries are in the log. */
+    void appended() {
+        long count = requests.incrementAndGet();
         Thread who = waiting;
-        if (who != null && end >= wantedEnd) {
+        if (who != null && count >= wanted) {
             LockSupport.unpark(who);
         }
-    }
-
-    /** @param entries the number that the step covered */
-    void served(int entries) {
-        served = Math.min(entries, ENOUGH);
     }
 }

@@ -44,9 +44,13 @@ public final class GroupCommit {
         this.forces = new WakeableTask(executor, this::force);
     }
 
-    /** Forces, on another thread, everything that was appended so far. Call it after each append. */
-    public void wake() {
-        batchDelay.appended(log.end());
+    /** Forces, on another thread, everything that was appended so far. Call it after the appends of each request. */
+    public void appended() {
+        batchDelay.appended();
+        wake();
+    }
+
+    void wake() {
         if (log.durable() < log.end()) {
             forces.wake();
         }
@@ -66,11 +70,9 @@ public final class GroupCommit {
 
     private void forceOnce() {
         long from = log.durable();
-        batchDelay.await(from, log::end);
+        batchDelay.await(log.end() - from);
         long startNs = clock.nanoTime();
         primaryLog.force();
-        long entries = log.durable() - from;
-        listener.forced(entries, clock.nanoTime() - startNs);
-        batchDelay.served((int) Math.min(entries, Integer.MAX_VALUE));
+        listener.forced(log.durable() - from, clock.nanoTime() - startNs);
     }
 }

@@ -3,6 +3,7 @@ package io.replicatedlog.primary;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
+import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.storage.IdentityStore;
@@ -71,34 +72,43 @@ public final class PrimaryAppends {
      *     stored
      */
     public AcceptedAppend append(Append append, long deadlineMs) {
+        return append(append, deadlineMs, Optional.empty());
+    }
+
+    /** @param only the epoch in which the append must be accepted; empty for any */
+    AcceptedAppend append(Append append, long deadlineMs, Optional<Epoch> only) {
         if (!append.key().isEmpty()) {
             keys.prepare(append.key());
         }
         try {
-            return lookUpAndTake(append, deadlineMs);
+            return lookUpAndTake(append, deadlineMs, only);
         } catch (AppendRefusedException e) {
             if (e.reason() != Reason.TOO_MANY_STREAMS) {
                 throw e;
             }
             tails.forgetTrimmed();
-            return lookUpAndTake(append, deadlineMs);
+            return lookUpAndTake(append, deadlineMs, only);
         }
     }
 
-    private AcceptedAppend lookUpAndTake(Append append, long deadlineMs) {
+    private AcceptedAppend lookUpAndTake(Append append, long deadlineMs, Optional<Epoch> only) {
         StreamTails.Lookup streams = tails.lookUp(append.streams());
         synchronized (primary) {
             if (!tails.isOutdated(streams)) {
-                return take(append, streams, deadlineMs);
+                return take(append, streams, deadlineMs, only);
             }
         }
-        return tails.pinned(() -> lookUpAndTake(append, deadlineMs));
+        return tails.pinned(() -> lookUpAndTake(append, deadlineMs, only));
     }
 
-    private AcceptedAppend take(Append append, StreamTails.Lookup streams, long deadlineMs) {
+    private AcceptedAppend take(Append append, StreamTails.Lookup streams, long deadlineMs, Optional<Epoch> only) {
         WriteQuorum w = append.w();
         checkAccepts(w);
-        UUID logId = primary.epoch().id().logId();
+        Epoch epoch = primary.epoch().id();
+        if (!only.orElse(epoch).equals(epoch)) {
+            throw new AppendRefusedException(Reason.READ_ONLY, "The epoch ended during this request; try again");
+        }
+        UUID logId = epoch.logId();
         if (!append.logId().orElse(logId).equals(logId)) {
             throw new OtherLogException(append.logId().orElseThrow(), logId);
         }
@@ -107,7 +117,7 @@ public final class PrimaryAppends {
         if (hasKey) {
             Optional<AcceptedAppend> earlier = window.find(append, log.end(), nowMs)
                     .map(known ->
-                            new AcceptedAppend(logId, known.timestamp(), pending.await(known.last(), w, deadlineMs)));
+                            new AcceptedAppend(epoch, known.timestamp(), pending.await(known.last(), w, deadlineMs)));
             if (earlier.isPresent()) {
                 return earlier.get();
             }
@@ -117,7 +127,7 @@ public final class PrimaryAppends {
         }
         tails.check(append.streams(), streams, log.start(), log.end());
         long timestamp = clock.wallClockMs();
-        long first = log.append(primary.epoch().id().number(), timestamp, labels(append, streams), append.messages());
+        long first = log.append(epoch.number(), timestamp, labels(append, streams), append.messages());
         tails.appended(append.streams(), streams, first);
         if (hasKey) {
             window.add(append, first, timestamp, nowMs);
@@ -126,7 +136,7 @@ public final class PrimaryAppends {
         commitment.appended(first, last + 1);
         primary.epoch().traced().add(last, append.trace());
         primary.countDurable();
-        return new AcceptedAppend(logId, timestamp, pending.await(last, w, deadlineMs));
+        return new AcceptedAppend(epoch, timestamp, pending.await(last, w, deadlineMs));
     }
 
     private List<byte[]> labels(Append append, StreamTails.Lookup streams) {

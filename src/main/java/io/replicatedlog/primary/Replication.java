@@ -16,6 +16,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.runtime.Scheduler;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -56,6 +57,7 @@ public final class Replication implements SecondaryReplicator.Listener {
      */
     private volatile Map<Member, SecondaryReplicator> replicators = Map.of();
 
+    private final CommitNotices notices;
     private final AtomicLong committedNotedMs;
 
     /** The last round in which every replicator was woken. */
@@ -77,6 +79,7 @@ public final class Replication implements SecondaryReplicator.Listener {
             QuorumWatch quorum,
             ReadOnlyMode readOnlyMode,
             Clock clock,
+            Scheduler scheduler,
             Runnable moved,
             Consumer<Epoch> established,
             BiConsumer<Epoch, ReplicationRefusedException> fenced) {}
@@ -103,6 +106,11 @@ public final class Replication implements SecondaryReplicator.Listener {
         this.log = log;
         this.factory = factory;
         this.node = node;
+        this.notices = new CommitNotices(
+                log::committed,
+                node.clock(),
+                node.scheduler(),
+                () -> replicators.values().forEach(SecondaryReplicator::notifyOfCommit));
         this.committedNotedMs = new AtomicLong(node.clock().nowMs());
         judgeQuorum();
     }
@@ -236,11 +244,29 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     /**
-     * Wakes every replicator, which sends a call if it has entries for its secondary. Call it after each append or
+     * Wakes every replicator, which sends a call if it has entries for its secondary. Call it after each
      * linearizable read.
      */
     public void wake() {
         replicators.values().forEach(SecondaryReplicator::wake);
+    }
+
+    /** As {@link #wake}, after the appends of a request. */
+    void appended() {
+        replicators.values().forEach(SecondaryReplicator::appended);
+    }
+
+    /** The primary has forced entries, which may have committed them. */
+    public void forced() {
+        notices.check();
+    }
+
+    @Override
+    public void callEnded(SecondaryReplicator replicator) {
+        notices.check();
+        if (notices.isDue()) {
+            replicator.notifyOfCommit();
+        }
     }
 
     public void onHeartbeat(Heartbeat heartbeat) {

@@ -129,6 +129,12 @@ public final class ReplicationProgress {
         return isProbed ? claim(nowMs, new Call(end, 0, 0)) : Optional.empty();
     }
 
+    /** A call without entries, which reserves nothing; empty unless the secondary has the whole log, and no call runs. */
+    synchronized Optional<Call> idleAt(long end) {
+        boolean isIdle = callSinceMs.isEmpty() && positionKnown && next == end && health != Health.UNHEALTHY;
+        return isIdle ? Optional.of(new Call(end, 0, 0)) : Optional.empty();
+    }
+
     /** Requests a call in this round, even without entries, unless one was already sent in it. */
     public synchronized void want(long round) {
         wantedRound = Math.max(wantedRound, round);

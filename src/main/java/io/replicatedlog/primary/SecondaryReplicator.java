@@ -20,7 +20,9 @@ import io.replicatedlog.runtime.Scheduler;
 import io.replicatedlog.tracing.Tracing;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Logger;
 
 /**
@@ -41,6 +43,9 @@ public final class SecondaryReplicator {
     private final Progress catchUp;
     private final Services services;
     private final Meters meters;
+
+    /** The committed offset in the last call. */
+    private final AtomicLong told = new AtomicLong(-1);
 
     /** Cancels the next attempt after a failure. Guarded by the monitor. */
     private Runnable retry = () -> {};
@@ -72,6 +77,9 @@ public final class SecondaryReplicator {
 
         /** The secondary follows the epoch and has answered, possibly without new entries. */
         void acknowledged(Member member);
+
+        /** A call has ended well, and the next one has started if it was due. */
+        default void callEnded(SecondaryReplicator replicator) {}
 
         /** The secondary does not follow the epoch. */
         void notFollowing(Member member);
@@ -118,12 +126,47 @@ public final class SecondaryReplicator {
 
     /** Starts a call if one is due. Call it whenever something may have changed. */
     public void wake() {
-        batchDelay.appended(log.end());
         progress.want(log.round());
         // Without an epoch there is nothing to send; the next epoch wakes the replicators.
         log.currentEpoch()
                 .flatMap(currentEpoch -> progress.reserveCall(nowMs(), log.end()))
                 .ifPresent(this::start);
+    }
+
+    /** As {@link #wake}, after the appends of a request. */
+    void appended() {
+        batchDelay.appended();
+        wake();
+    }
+
+    /**
+     * Sends the committed offset in a batch without entries, if the secondary lacks it and no other call is running or
+     * due. A later batch does not wait for this call. Its answer is not needed, and an idle probe makes up for its loss.
+     */
+    void notifyOfCommit() {
+        long committed = log.committed();
+        Optional<ReplicationProgress.Call> call =
+                told.get() != committed && log.isEstablished() ? progress.idleAt(log.end()) : Optional.empty();
+        if (call.isPresent() && told.getAndSet(committed) != committed) {
+            try {
+                services.executor().execute(() -> sendNotice(call.get()));
+            } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+                LOG.log(FINE, e, () -> "Cannot send the committed offset to " + member);
+            }
+        }
+    }
+
+    private void sendNotice(ReplicationProgress.Call call) {
+        Failure.staged(() -> {
+                    Batch batch = log.read(member, call);
+                    return batch == null
+                            ? CompletableFuture.completedFuture(null)
+                            : Tracing.untraced(() -> peer.replicate(batch));
+                })
+                .exceptionally(failure -> {
+                    LOG.log(FINE, failure, () -> "Cannot send the committed offset to " + member);
+                    return null;
+                });
     }
 
     private void start(ReplicationProgress.Call call) {
@@ -181,7 +224,7 @@ public final class SecondaryReplicator {
     private void run(ReplicationProgress.Call call) {
         try {
             if (call.maxEntries() > 0) {
-                batchDelay.await(call.from(), log::end);
+                batchDelay.await(log.end() - call.from());
             }
             long round = log.round(); // read before the batch, so the call surely belongs to this round or a later one
             Batch batch = log.read(member, call);
@@ -199,7 +242,7 @@ public final class SecondaryReplicator {
 
     private void send(ReplicationProgress.Call call, Batch batch, long round) {
         int count = batch.records().count();
-        batchDelay.served(count);
+        told.set(batch.committed());
         long startNs = services.clock().nanoTime();
         Failure.staged(() -> services.traces()
                         .replicate(log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
@@ -261,6 +304,7 @@ public final class SecondaryReplicator {
             tryAgain();
         } else {
             wake();
+            services.listener().callEnded(this);
         }
     }
 

@@ -1,7 +1,5 @@
 package io.replicatedlog.primary;
 
-import java.util.function.Supplier;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.streams.LastOffsets;
@@ -13,6 +11,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * The last offset of each stream, with the entries that the index lacks. So a condition on a stream holds like a

@@ -26,8 +26,8 @@ public interface EntrySource {
     /** The offset at which a read without one starts. */
     long first();
 
-    /** Returns whether this source supports {@link #newest}. */
-    default boolean knowsNewest() {
+    /** Returns whether this source is one stream. Only that supports {@link #newest}, and has pages without an end. */
+    default boolean isOneStream() {
         return false;
     }
 

@@ -76,9 +76,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
             wait.thenRunAsync(
                             () -> {
                                 Found found = find(source, request, next, empty.isTrimmed());
-                                if (found.isNothing()
-                                        && found.page().next() > next
-                                        && !over.isDone()) {
+                                if (found.isNothing() && found.page().next() > next && !over.isDone()) {
                                     after(found);
                                 } else {
                                     answer.complete(found);

@@ -137,8 +137,10 @@ final class Follower {
             matchedLog.requireIncarnation(incarnation); // after durable(): a reopened storage may have lost entries
             epochGuard.check(caller, log.end());
             long end = Math.min(matchedLog.matched(), durable);
+            long committedBefore = committed.get();
             committed.raise(CommittedOffset.within(log, end, batch.committed()));
-            Identity identity = storeProgress(batch, end, incarnation);
+            boolean isIdle = batch.records().isEmpty() && committed.get() == committedBefore;
+            Identity identity = storeProgress(batch, end, incarnation, isIdle);
             if (batch.logStart() > log.start()) {
                 listener.trims();
             }
@@ -182,14 +184,15 @@ final class Follower {
 
     /**
      * Stores the progress of this node. This happens at once when the node has matched and forced everything up to the
-     * start of the epoch, or is refilled without another loss since; otherwise only with a batch without entries.
+     * start of the epoch, or is refilled without another loss since; otherwise only if the batch brings
+     * nothing new, so that readers and later batches do not wait for the disk.
      */
-    private Identity storeProgress(Batch batch, long end, long incarnation) {
+    private Identity storeProgress(Batch batch, long end, long incarnation, boolean isIdle) {
         Identity before = store.load();
         boolean isMatched =
                 end >= batch.start() && before.matched() < batch.currentEpoch().number();
         boolean isRefilled = !before.isComplete() && refill.isDone(end, batch.confirmed());
-        if (!isMatched && !isRefilled && !batch.records().isEmpty()) {
+        if (!isMatched && !isRefilled && !isIdle) {
             return before;
         }
         long known = CommittedOffset.within(log, end, committed.get());

@@ -64,7 +64,7 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
     }
 
     @Override
-    public boolean knowsNewest() {
+    public boolean isOneStream() {
         return true;
     }
 

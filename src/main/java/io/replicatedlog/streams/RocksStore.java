@@ -1,20 +1,20 @@
 package io.replicatedlog.streams;
 
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.io.File;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.StorageException;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
@@ -99,7 +99,7 @@ public final class RocksStore implements SortedStore {
                     }
                 }
                 database.write(batch);
- written = database.db().getLatestSequenceNumber();
+                written = database.db().getLatestSequenceNumber();
             }
             return null;
         });
@@ -108,7 +108,8 @@ public final class RocksStore implements SortedStore {
     @Override
     public void compact() {
         File[] files = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
-        if (folder.toFile().getUsableSpace() < Stream.of(files).mapToLong(File::length).sum()) {
+        if (folder.toFile().getUsableSpace()
+                < Stream.of(files).mapToLong(File::length).sum()) {
             return; // the copy could fill the disk; later writes free the space in small steps
         }
         call(true, database -> {

@@ -59,9 +59,9 @@ class OpenApiTest {
 
     private static final JsonObject API = ApiDescription.DOCUMENT;
 
-    /** The problems that no operation describes: those of a path, of the platform, and of binary formats. */
+    /** The problems that no operation describes: those of a path, of the platform, of binary formats, and of lines. */
     private static final Set<ProblemType> OF_NO_OPERATION =
-            EnumSet.of(ProblemType.METHOD_NOT_ALLOWED, ProblemType.OTHER, ProblemType.MISMATCH);
+            EnumSet.of(ProblemType.METHOD_NOT_ALLOWED, ProblemType.OTHER, ProblemType.MISMATCH, ProblemType.SKIPPED);
 
     private static final Map<String, Class<? extends Record>> DOCUMENTS = Map.ofEntries(
             entry("AppendAnswer", AppendAnswer.class),

@@ -155,6 +155,7 @@ final class SampleNode {
                         new QuorumWatch(OptionalInt.empty(), readOnlyMode),
                         readOnlyMode,
                         time,
+                        time,
                         readers::moved,
                         currentEpoch -> leadership().onEstablished(currentEpoch),
                         (over, by) -> leadership().onFenced(over, by)));

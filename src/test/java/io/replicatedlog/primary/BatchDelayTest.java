@@ -1,76 +1,64 @@
 package io.replicatedlog.primary;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.MINUTES;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class BatchDelayTest {
 
-    private final AtomicLong end = new AtomicLong(1);
-    private final AtomicInteger looks = new AtomicInteger();
-    private final BatchDelay batchDelay = new BatchDelay(SECONDS.toNanos(5));
+    private final BatchDelay delay = new BatchDelay(MINUTES.toNanos(1));
 
-    /**
-     * A client that appends thousands of entries at a time waits for the answer before it sends more.
-     *
-     * @param served the numbers of entries in the batches before
-     * @param from the start of the next batch
-     */
+    /** @param before the numbers of requests in the steps before, each with many entries */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
-        "the first batch, '', 0, 1",
-        "appends one by one, 1, 0, 1",
-        "as many entries as in the last batch, 50, 100, 150",
-        "thousands of entries, 3000, 100, 2100",
-        "only the last batch counts, 50 1, 0, 1"
+        "the first step, 0, 1, 1",
+        "one client whose requests get smaller, 1, 1, 2",
+        "as many requests as in the last step, 50, 50, 50",
+        "thousands of entries, 50, 1, 2000",
+        "only the last step counts, 50 1, 1, 1"
     })
-    void shouldNotWait(String what, String served, long from, long currentEnd) {
-        Stream.of(served.split(" "))
-                .filter(count -> !count.isEmpty())
-                .forEach(count -> batchDelay.served(Integer.parseInt(count)));
-        end.set(currentEnd);
+    void shouldNotWait(String what, String before, int requests, int entries) {
+        Stream.of(before.split(" ")).forEach(count -> step(delay, Integer.parseInt(count), 1_000));
 
-        await(from);
-
-        assertThat(looks).hasValue(1);
+        assertThat(CompletableFuture.runAsync(() -> step(delay, requests, entries)))
+                .succeedsWithin(10, SECONDS);
     }
 
     @Test
     void shouldWaitNoLongerThanItsMaximum() {
-        BatchDelay brief = new BatchDelay(MILLISECONDS.toNanos(20));
-        brief.served(50);
+        BatchDelay brief = new BatchDelay(MILLISECONDS.toNanos(200));
+        step(brief, 50, 50);
         long start = System.nanoTime();
 
-        brief.await(0, end::get);
+        step(brief, 1, 1);
 
-        assertThat(System.nanoTime() - start).isBetween(MILLISECONDS.toNanos(20), SECONDS.toNanos(5));
+        assertThat(System.nanoTime() - start).isBetween(MILLISECONDS.toNanos(200), SECONDS.toNanos(10));
     }
 
     @Test
-    @Timeout(10)
-    void shouldEndItsWaitWithTheLastExpectedAppend() throws Exception {
-        for (int i = 0; i < 100; i++) {
-            end.set(49);
-            batchDelay.served(50);
-            CompletableFuture<Void> waited = CompletableFuture.runAsync(() -> await(0));
-            batchDelay.appended(end.incrementAndGet());
-            waited.get(2, SECONDS); // shorter than the longest wait
-        }
+    void shouldEndItsWaitWithTheLastExpectedRequest() {
+        step(delay, 50, 50);
+        CompletableFuture<Void> waited = CompletableFuture.runAsync(() -> step(delay, 49, 49));
+        await().during(Duration.ofMillis(100)).until(() -> !waited.isDone());
+
+        delay.appended();
+
+        assertThat(waited).succeedsWithin(10, SECONDS);
     }
 
-    private void await(long from) {
-        batchDelay.await(from, () -> {
-            looks.incrementAndGet();
-            return end.get();
-        });
+    private static void step(BatchDelay delay, int requests, int entries) {
+        for (int i = 0; i < requests; i++) {
+            delay.appended();
+        }
+        delay.await(entries);
     }
 }

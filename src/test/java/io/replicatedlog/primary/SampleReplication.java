@@ -61,6 +61,7 @@ abstract class SampleReplication {
                     new QuorumWatch(OptionalInt.empty(), readOnlyMode),
                     readOnlyMode,
                     node.time,
+                    node.time,
                     () -> events.add("moved"),
                     currentEpoch -> events.add("established " + currentEpoch.number()),
                     this::onFenced));

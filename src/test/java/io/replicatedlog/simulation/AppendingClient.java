@@ -1,11 +1,14 @@
 package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.AcceptedAppend;
+import io.replicatedlog.primary.Append;
+import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.EndMovedException;
@@ -14,12 +17,14 @@ import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
- * A client that appends messages until the faults end, one append at a time. The client sends an append to any node, and
+ * A client that appends messages until the faults end, one request at a time. The client sends a request to any node, and
  * repeats some appends under their key until there is an answer.
  */
 final class AppendingClient {
@@ -41,75 +46,132 @@ final class AppendingClient {
         if (run.isHealed()) {
             return;
         }
-        OptionalInt timeoutMs =
-                run.random.nextInt(3) == 0 ? OptionalInt.of(1 + run.random.nextInt(300)) : OptionalInt.empty();
-        int w = 1 + run.random.nextInt(1 + run.random.nextInt(cluster.nodes.size()));
-        // While members change, only an append that requests a majority, not a number of nodes, is sure to get one.
-        Attempt attempt = append(new WriteQuorum(w, run.kind == Kind.CHANGES && w > 1), timeoutMs);
-        awaitAnswer(attempt, run.time.nowMs() + TIMEOUT_MS);
+        List<Attempt> request = new ArrayList<>();
+        for (int left = run.kind == Kind.SHARED ? 1 + run.random.nextInt(4) : 1; left > 0; left--) {
+            OptionalInt timeoutMs =
+                    run.random.nextInt(3) == 0 ? OptionalInt.of(1 + run.random.nextInt(300)) : OptionalInt.empty();
+            int w = 1 + run.random.nextInt(1 + run.random.nextInt(cluster.nodes.size()));
+            // While members change, only an append that requests a majority, not a number of nodes, is sure to get one.
+            request.add(attempt(new WriteQuorum(w, run.kind == Kind.CHANGES && w > 1), timeoutMs));
+        }
+        sendAndRepeat(request);
+        awaitAnswers(request, run.time.nowMs() + TIMEOUT_MS);
     }
 
     /** Waits for the answer, which the network may lose, and then sends the next append. */
-    private void awaitAnswer(Attempt attempt, long deadlineMs) {
-        if (!attempt.isAnswered()
+    private void awaitAnswers(List<Attempt> request, long deadlineMs) {
+        if (!open(request).isEmpty()
                 && (run.time.nowMs() >= deadlineMs || !run.isHealed() && run.random.nextInt(100) == 0)) {
-            attempt.giveUp();
+            request.forEach(Attempt::giveUp);
         }
-        if (attempt.isAnswered()) {
+        if (open(request).isEmpty()) {
             run.time.after(run.random.nextInt(1 + run.random.nextInt(60)), this::appendUntilHealed);
         } else {
-            run.time.after(1 + run.random.nextInt(20), () -> awaitAnswer(attempt, deadlineMs));
+            run.time.after(1 + run.random.nextInt(20), () -> awaitAnswers(request, deadlineMs));
         }
     }
 
+    private static List<Attempt> open(List<Attempt> request) {
+        return request.stream().filter(attempt -> !attempt.isAnswered()).toList();
+    }
+
     Attempt append(WriteQuorum w, OptionalInt timeoutMs) {
+        Attempt attempt = attempt(w, timeoutMs);
+        sendAndRepeat(List.of(attempt));
+        return attempt;
+    }
+
+    private Attempt attempt(WriteQuorum w, OptionalInt timeoutMs) {
         long highestCommitted = cluster.nodes.stream()
                 .filter(Node::isUp)
                 .mapToLong(Node::committed)
                 .max()
                 .orElse(0);
-        Attempt attempt = new Attempt(number, number + ":" + appends++, w, timeoutMs, highestCommitted, run);
-        send(attempt);
-        if (attempt.isRetried && !attempt.isAnswered()) {
-            repeat(attempt);
-        }
-        return attempt;
+        return new Attempt(number, number + ":" + appends++, w, timeoutMs, highestCommitted, run);
     }
 
-    /** Repeats an append until the client has an answer. The log must store the messages only once. */
-    private void repeat(Attempt attempt) {
+    private void sendAndRepeat(List<Attempt> request) {
+        if (run.kind == Kind.SHARED) {
+            request.forEach(Attempt::repeat); // a refusal is no answer: this client sends the append again
+        }
+        send(request);
+        if (request.get(0).isRetried && !open(request).isEmpty()) {
+            repeat(request);
+        }
+    }
+
+    /** Repeats appends until the client has their answers. The log must store the messages only once. */
+    private void repeat(List<Attempt> request) {
         run.time.after(1 + run.random.nextLong(TIMEOUT_MS / 3), () -> {
-            if (!attempt.isAnswered()) {
-                attempt.repeat();
-                send(attempt);
-                repeat(attempt);
+            List<Attempt> open = open(request);
+            if (!open.isEmpty()) {
+                open.forEach(Attempt::repeat);
+                send(open);
+                repeat(open);
             }
         });
     }
 
-    /** Sends an append to any node. Most nodes forward the append to the primary that they know. */
-    private void send(Attempt attempt) {
+    /** Sends a request to any node. Most nodes forward the request to the primary that they know. */
+    private void send(List<Attempt> request) {
         List<Node> receivers =
                 run.isHealed() ? cluster.primary().map(Node::members).orElse(cluster.nodes) : cluster.nodes;
         Node receiver = receivers.get(run.random.nextInt(receivers.size()));
         boolean isForwarded = !receiver.isPrimary() && (run.isHealed() || run.random.nextInt(20) > 0);
         Node node = isForwarded ? receiver.primary().orElse(receiver) : receiver;
         if (node.isUp()) {
-            node.machine.execute(node.machine.incarnation(), () -> append(node, attempt));
+            node.machine.execute(node.machine.incarnation(), () -> append(node, request));
         } else {
-            attempt.refused();
+            request.forEach(Attempt::refused);
         }
     }
 
-    private void append(Node node, Attempt attempt) {
+    private void append(Node node, List<Attempt> request) {
+        try {
+            node.process().intake().take(taken -> {
+                if (request.size() > 1) {
+                    checkRefusalSparesTheOthers(taken);
+                }
+                request.forEach(attempt -> append(node, attempt, taken));
+                return request;
+            });
+        } catch (AppendRefusedException e) {
+            request.forEach(Attempt::refused);
+            return;
+        }
+        if (request.size() > 1) {
+            run.invariants.check(() -> checkOrder(request, node));
+        }
+    }
+
+    /** Starts a request with two appends whose condition cannot hold. */
+    private void checkRefusalSparesTheOthers(AppendIntake.Request taken) {
+        Append hopeless = new Append("", List.of(new byte[1]), new WriteQuorum(1), OptionalLong.of(Long.MAX_VALUE));
+        Throwable first = catchThrowable(() -> taken.append(hopeless, OptionalInt.empty()));
+        Throwable second = catchThrowable(() -> taken.append(hopeless, OptionalInt.empty()));
+        run.invariants.check(
+                () -> assertThat(second).as("the outcome after " + first).hasSameClassAs(first));
+    }
+
+    /** Checks that no append of a request has overtaken another one. */
+    private static void checkOrder(List<Attempt> request, Node node) {
+        List<String> log = node.messages(node.log().end());
+        assertThat(request.stream()
+                        .map(attempt -> log.indexOf(attempt.firstMessage()))
+                        .filter(offset -> offset >= 0)
+                        .toList())
+                .as("the offsets of the appends of one request on %s", node)
+                .isSorted();
+    }
+
+    private void append(Node node, Attempt attempt, AppendIntake.Request taken) {
         if (attempt.w.nodes() > members(node).orElse(Integer.MAX_VALUE)) {
             attempt.refused(); // the REST API refuses such a write concern
             return;
         }
         Optional<Epoch> epoch = node.process().primaryLog().currentEpoch();
         try {
-            AcceptedAppend accepted =
-                    node.process().append(attempt.request(node.log().end()), attempt.timeoutMs);
+            AcceptedAppend accepted = taken.append(attempt.request(node.log().end()), attempt.timeoutMs);
             node.heartbeatInvariants.checkQuorum();
             accepted.outcome().whenComplete((outcome, failure) -> {
                 if (failure != null) {
@@ -147,7 +209,8 @@ final class AppendingClient {
             return;
         }
         run.invariants.check(attempt::assertConditionHeld);
-        run.invariants.check(() -> attempt.assertStreamWasAsExpected(node.messages(outcome.offset() + 1), node.log().start()));
+        run.invariants.check(() -> attempt.assertStreamWasAsExpected(
+                node.messages(outcome.offset() + 1), node.log().start()));
         node.replicationInvariants.checkWriteConcern(outcome, epoch.orElseThrow());
         boolean isMajority = attempt.w.isMajority()
                 || (areMembersFixed || run.isHealed())

@@ -61,10 +61,10 @@ final class Attempt {
         }
         run.history().together(messages);
         // A client does not know when a new log replaces the old one, and must not repeat an append there.
-        isRetried = run.kind != Kind.RESETS && random.nextInt(4) == 0;
+        isRetried = run.kind == Kind.SHARED || run.kind != Kind.RESETS && random.nextInt(4) == 0;
         hasStreams = run.kind.hasStreams();
         mayExpect = run.kind == Kind.STREAMS && !run.isHealed();
-        boolean isConditional = !run.isHealed() && random.nextInt(6) == 0;
+        boolean isConditional = run.kind != Kind.SHARED && !run.isHealed() && random.nextInt(6) == 0;
         expectedEnd = isConditional ? OptionalInt.of(random.nextInt(4) > 0 ? 0 : 1) : OptionalInt.empty();
     }
 
@@ -145,6 +145,10 @@ final class Attempt {
     void repeat() {
         isRepeated = true;
         calls.forEach(History.Call::repeated);
+    }
+
+    String firstMessage() {
+        return messages.get(0);
     }
 
     boolean isAnswered() {

@@ -25,7 +25,9 @@ enum Kind {
     /** As {@link #FILE}, after a recovery from the loss of a majority. The operator has left the permission in place. */
     RECOVERED,
     /** As {@link #FAIL_OVERS}, and primaries that cannot be called. */
-    ONE_WAY;
+    ONE_WAY,
+    /** As {@link #FAIL_OVERS}. Few appends may wait, and clients send several appends in one request. */
+    SHARED;
 
     private static final long FAULTS_MS = 3_000;
 
@@ -51,7 +53,7 @@ enum Kind {
 
     /** Returns whether the primary changes all the time. */
     boolean changesPrimary() {
-        return this == FAIL_OVERS || this == STREAMS || this == CHANGES || this == ONE_WAY;
+        return this == FAIL_OVERS || this == STREAMS || this == CHANGES || this == ONE_WAY || this == SHARED;
     }
 
     /** Returns whether operators or the retention settings trim the log in some runs. */
@@ -76,7 +78,7 @@ enum Kind {
     int nodes(Random random) {
         return switch (this) {
             case CHANGES -> 6;
-            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY -> 3 + random.nextInt(3);
+            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY, SHARED -> 3 + random.nextInt(3);
             case NETWORK, RESETS -> 2 + random.nextInt(4);
             default -> 1 + random.nextInt(7);
         };
@@ -90,7 +92,7 @@ enum Kind {
     int faults(Random random) {
         return switch (this) {
             case CHANGES -> 30 + random.nextInt(20);
-            case FAIL_OVERS, STREAMS -> 16 + random.nextInt(8);
+            case FAIL_OVERS, STREAMS, SHARED -> 16 + random.nextInt(8);
             default -> random.nextInt(random.nextInt(4) == 0 ? 50 : 16);
         };
     }

@@ -106,6 +106,9 @@ final class NodeFactory {
         // A node may start as an earlier release, until one of its restarts.
         isUpgraded = isUpgraded || run.kind != Kind.STREAMS || run.random.nextInt(6) > 0;
         settings.put("replicatedlog.record-version", isUpgraded ? 2 : 1);
+        if (run.kind == Kind.SHARED) {
+            settings.put("replicatedlog.max-waiting-appends", 3);
+        }
         if (isRecoveryPermitted) {
             settings.put("replicatedlog.recovery-answers", 0);
         }

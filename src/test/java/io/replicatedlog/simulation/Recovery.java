@@ -16,6 +16,9 @@ import java.util.OptionalInt;
 /** Checks that the cluster recovers after the last fault, and that the log has kept all guarantees to its clients. */
 final class Recovery {
 
+    /** Time for a running call to end, and for one more request. */
+    private static final int NOTICE_MS = 70;
+
     private final Cluster cluster;
     private final Run run;
 
@@ -46,7 +49,9 @@ final class Recovery {
             new OneWayPartitions(cluster, run).check();
         }
         List<Node> members = requirePrimary().members();
-        new AppendingClient(0, cluster, run).append(new WriteQuorum(members.size()), OptionalInt.empty());
+        Attempt last =
+                new AppendingClient(0, cluster, run).append(new WriteQuorum(members.size()), OptionalInt.empty());
+        checkCommitIsKnownAtOnce(last, members);
         ReadingClient reader = new ReadingClient(cluster, run);
         members.forEach(reader::readUntilAnswered);
         run.time.runFor(phaseMs);
@@ -55,6 +60,18 @@ final class Recovery {
                 .as("answered reads of all members after the last fault")
                 .isEqualTo(members.size());
         checkHistory();
+    }
+
+    /** Checks that every member learns of the last commit without waiting for an idle probe. */
+    private void checkCommitIsKnownAtOnce(Attempt last, List<Node> members) {
+        for (int ms = 0; ms < run.kind.recoveryMs() && !last.isAnswered(); ms++) {
+            run.time.runFor(1);
+        }
+        run.time.runFor(NOTICE_MS);
+        assertThat(members)
+                .allSatisfy(node -> assertThat(node.committed())
+                        .as("the committed offset of %s, %d ms after the last append", node, NOTICE_MS)
+                        .isEqualTo(node.log().end()));
     }
 
     private Node requirePrimary() {

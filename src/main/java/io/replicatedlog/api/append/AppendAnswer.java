@@ -17,9 +17,9 @@ import java.nio.charset.StandardCharsets;
  */
 public record AppendAnswer(long offset, long timestamp, Integer count, int w, int acks, Boolean satisfied) {
 
-    /** The path of the entry at an offset. */
-    static String location(long offset) {
-        return "/api/v1/entries/" + offset;
+    /** The path of the last entry. */
+    String location() {
+        return "/api/v1/entries/" + (offset + (count == null ? 0 : count - 1));
     }
 
     /** Serializes to JSON without binding, which takes a tenth of the time of an append. */

@@ -1,15 +1,18 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
+import jakarta.ws.rs.core.HttpHeaders;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The conditions of an append, from its headers.
@@ -72,6 +75,16 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
                     "Send If-None-Match: * to append only to an empty stream, or If-Match with the \"next\" of an earlier read");
         }
         return OptionalLong.of(AppendStreams.EMPTY);
+    }
+
+    /** Refuses the headers of a single append in a request with several, which would ignore them. */
+    static void refuseHeaders(HttpHeaders headers) {
+        if (Stream.of(AppendParameters.IDEMPOTENCY_KEY, AppendParameters.IDEMPOTENCY_SINCE, LogIds.HEADER)
+                .anyMatch(name -> headers.getHeaderString(name) != null)) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_CONDITION,
+                    "Each line is an append of its own; send \"key\", \"since\" and \"logId\" in the lines, not as headers");
+        }
     }
 
     private static boolean isAny(List<String> tags) {

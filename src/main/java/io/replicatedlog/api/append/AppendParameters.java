@@ -2,6 +2,8 @@ package io.replicatedlog.api.append;
 
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.StreamNames;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.primary.AppendStreams;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.UriInfo;
@@ -41,6 +43,42 @@ record AppendParameters(
     /** The log that the client expects; empty for any. */
     Optional<UUID> logId() {
         return LogIds.parse(headers.getHeaderString(LogIds.HEADER));
+    }
+
+    /**
+     * The stream and the conditions as members of an {@link AppendLine}, each after a comma.
+     *
+     * @return empty if a header is malformed, or has no such form
+     */
+    Optional<String> asMembers() {
+        StringBuilder json = new StringBuilder();
+        try {
+            AppendCondition condition = condition();
+            if (condition.expectedEnds().size() > 1 || condition.expectedEnds().contains(-1L)) {
+                return Optional.empty();
+            }
+            if (!condition.key().isEmpty()) { // has no quotation mark
+                json.append(",\"key\":\"")
+                        .append(condition.key().replace("\\", "\\\\"))
+                        .append('"');
+            }
+            condition.since().ifPresent(since -> json.append(",\"since\":").append(since));
+            condition
+                    .expectedEnds()
+                    .forEach(end -> json.append(",\"expectEnd\":").append(end));
+            logId().ifPresent(id -> json.append(",\"logId\":\"").append(id).append('"'));
+        } catch (BadRequestProblem e) {
+            return Optional.empty();
+        }
+        if (!stream.isEmpty()) {
+            json.append(",\"stream\":\"").append(stream).append('"');
+        }
+        expected.ifPresent(next -> json.append(",\"expect\":{\"")
+                .append(stream)
+                .append("\":")
+                .append(next == AppendStreams.EMPTY ? "null" : next)
+                .append('}'));
+        return Optional.of(json.toString());
     }
 
     /** The parameters of an append to the log. */

@@ -1,8 +1,10 @@
 package io.replicatedlog.api.append;
 
+import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.runtime.NodeConfig;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.UUID;
 
 /**
  * A request to append one or several messages.
@@ -52,6 +55,11 @@ record AppendRequest(
                 isBulk,
                 w,
                 timeoutMs);
+    }
+
+    Append append(AppendCondition condition, Optional<UUID> logId, SpanContext trace) {
+        return new Append(
+                condition.key(), condition.since(), messages, streams, w, condition.expectedEnds(), logId, trace);
     }
 
     /** Collects what a body format decodes. Throws {@link BadRequestProblem} beyond the node's limits. Not thread-safe. */

@@ -10,8 +10,6 @@ import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.primary.AcceptedAppend;
-import io.replicatedlog.primary.Append;
-import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.tracing.Tracing;
@@ -83,35 +81,19 @@ class Appends {
 
     private CompletionStage<Response> append(
             AppendRequest read, AppendCondition condition, Optional<UUID> logId, SpanContext trace, Client client) {
-        // The lambda below must not refer to the messages, or a waiting request would keep them in memory.
-        int count = read.messages().size();
-        boolean isBulk = read.isBulk();
-        Append append = new Append(
-                condition.key(),
-                condition.since(),
-                read.messages(),
-                read.streams(),
-                read.w(),
-                condition.expectedEnds(),
-                logId,
-                trace);
         long startNs = System.nanoTime();
-        AcceptedAppend accepted = node.append(append, read.timeoutMs());
+        AcceptedAppend accepted = node.append(read.append(condition, logId, trace), read.timeoutMs());
         clients.watch(client, accepted.outcome(), () -> node.pending().leave(accepted.outcome()));
-        return accepted.outcome().thenApply(outcome -> {
-            meters.waited(outcome.w(), System.nanoTime() - startNs);
-            return answer(outcome, accepted, count, isBulk);
-        });
+        return meters.answer(accepted, read, startNs).thenApply(answer -> response(answer, accepted));
     }
 
-    private static Response answer(Outcome outcome, AcceptedAppend accepted, int count, boolean isBulk) {
-        Response.ResponseBuilder answer = outcome.satisfied()
+    private static Response response(AppendAnswer answer, AcceptedAppend accepted) {
+        Response.ResponseBuilder response = answer.satisfied() == null
                 ? Response.ok()
-                : Response.accepted().location(URI.create(AppendAnswer.location(outcome.offset())));
-        return answer.type(MediaType.APPLICATION_JSON_TYPE)
-                .header(LogIds.HEADER, accepted.logId().toString())
-                .entity(AppendAnswer.of(outcome, accepted.timestamp(), count, isBulk)
-                        .toBody())
+                : Response.accepted().location(URI.create(answer.location()));
+        return response.type(MediaType.APPLICATION_JSON_TYPE)
+                .header(LogIds.HEADER, accepted.epoch().logId().toString())
+                .entity(answer.toBody())
                 .build();
     }
 }

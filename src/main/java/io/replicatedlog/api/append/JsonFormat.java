@@ -37,20 +37,30 @@ final class JsonFormat implements BodyFormat {
 
     @Override
     public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config, int nodes) {
+        return decode(body, config, nodes, (name, value, parser) -> false);
+    }
+
+    /** Reads members that are not those of an append. It may be called twice for one member. */
+    interface MoreMembers {
+        /** @return false if the member is unknown */
+        boolean read(String name, Event value, JsonParser parser);
+    }
+
+    static AppendRequest decode(byte[] body, NodeConfig config, int nodes, MoreMembers more) {
         Builder plain = new Builder(config, nodes);
         Optional<byte[]> options = PlainMessages.read(body, plain);
         if (options.isPresent()) {
             try {
-                return read(options.get(), plain, nodes);
+                return read(options.get(), plain, nodes, more);
             } catch (BadRequestProblem e) {
                 // The whole body is parsed, because the message names a place in it.
             }
         }
-        return read(body, new Builder(config, nodes), nodes);
+        return read(body, new Builder(config, nodes), nodes, more);
     }
 
     /** @param request has the list of {@link PlainMessages}, or is empty */
-    private static AppendRequest read(byte[] body, Builder request, int nodes) {
+    private static AppendRequest read(byte[] body, Builder request, int nodes, MoreMembers more) {
         List<String> forms = new ArrayList<>(request.size() == 0 ? List.of() : List.of("messages"));
         MessageFields fields = new MessageFields(request.maxMessageBytes(), MEMBERS);
         JsonBody.parse(body, (name, value, parser) -> {
@@ -68,7 +78,11 @@ final class JsonFormat implements BodyFormat {
                             value == Event.VALUE_STRING
                                     ? WriteQuorum.named(parser.getString(), nodes)
                                     : WriteQuorum.of(JsonBody.number(value, parser, nodes), nodes));
-                default -> fields.read(name, value, parser);
+                default -> {
+                    if (!more.read(name, value, parser)) {
+                        fields.read(name, value, parser);
+                    }
+                }
             }
         });
         if (forms.size() != 1) {

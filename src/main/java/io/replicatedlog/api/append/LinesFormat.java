@@ -10,6 +10,7 @@ import jakarta.enterprise.context.Dependent;
 import jakarta.json.stream.JsonParser.Event;
 import jakarta.ws.rs.Consumes;
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -34,25 +35,30 @@ final class LinesFormat implements BodyFormat {
         if (timeoutMs != null) {
             request.timeoutMs(timeoutMs.matches("[0-9]{1,9}") ? Integer.parseInt(timeoutMs) : -1);
         }
+        forEachLine(body, line -> readLine(line, request));
+        return request.build(true);
+    }
+
+    /** Reads each line that is not blank, and adds its number to a problem. */
+    static void forEachLine(byte[] body, Consumer<ByteBuffer> reader) {
         for (int start = 0, number = 1; start < body.length; number++) {
             int end = start;
             while (end < body.length && body[end] != '\n') {
                 end++;
             }
             try {
-                readLine(ByteBuffer.wrap(body, start, end - start), request);
+                ByteBuffer line = ByteBuffer.wrap(body, start, end - start);
+                if (!isBlank(line)) {
+                    reader.accept(line);
+                }
             } catch (BadRequestProblem e) {
                 throw new BadRequestProblem(e.type(), "Line " + number + ": " + e.getMessage());
             }
             start = end + 1;
         }
-        return request.build(true);
     }
 
     private static void readLine(ByteBuffer line, AppendRequest.Builder request) {
-        if (isBlank(line)) {
-            return;
-        }
         MessageFields fields = new MessageFields(request.maxMessageBytes(), MEMBERS);
         JsonBody.parse(line, NOT_A_LINE, (first, parser) -> {
             if (first == Event.START_OBJECT) {

@@ -1,8 +1,13 @@
 package io.replicatedlog.api.append;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.LogIds;
+import io.replicatedlog.api.forward.AppendForwarder;
+import io.replicatedlog.api.forward.SharedAppend;
 import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.RequestBodies;
@@ -21,14 +26,16 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Forwards or redirects appends that reach a node which is not the primary. Thread-safe. */
 @ApplicationScoped
 class SecondaryAppends {
+
+    private static final String TRACE = "traceparent";
 
     /** Request headers that are forwarded. */
     private static final List<String> FORWARDED_HEADERS = List.of(
@@ -39,11 +46,11 @@ class SecondaryAppends {
             AppendParameters.IDEMPOTENCY_KEY,
             AppendParameters.IDEMPOTENCY_SINCE,
             LogIds.HEADER,
-            "traceparent",
+            TRACE,
             "tracestate");
 
-    /** An append with only these headers may be forwarded in one request with appends of other clients. */
-    private static final Set<String> BATCHED_HEADERS = Set.of(HttpHeaders.CONTENT_TYPE, HttpHeaders.AUTHORIZATION);
+    /** The largest body that shares a request: for larger ones, that costs more than it saves. */
+    private static final int MAX_SHARED_BYTES = 16 * 1024;
 
     @Inject
     private NodeConfig config;
@@ -67,15 +74,9 @@ class SecondaryAppends {
      */
     CompletionStage<Response> append(AppendParameters request, boolean isForwarded, InputStream body, Client client)
             throws IOException {
-        Optional<URI> primary = leadership.primary().map(Member::url).filter(url -> !url.equals(config.url()));
-        if (primary.isEmpty() || isForwarded) {
-            String last = identity.load()
-                    .primary()
-                    .map(url -> " (the last one was " + url + ")")
-                    .orElse("");
-            return CompletableFuture.completedFuture(Problem.response(
-                    ProblemType.PRIMARY_UNKNOWN,
-                    "No primary is known to this node now" + last + "; try again in a moment"));
+        Optional<URI> primary = primary(isForwarded);
+        if (primary.isEmpty()) {
+            return noPrimary();
         }
         String query = request.uri().getRequestUri().getRawQuery();
         String path = (request.stream().isEmpty() ? "/api/v1/append" : "/api/v1/streams/" + request.stream())
@@ -84,19 +85,87 @@ class SecondaryAppends {
             return CompletableFuture.completedFuture(
                     Response.temporaryRedirect(primary.get().resolve(path)).build());
         }
-        Map<String, List<String>> forwarded = Forwarder.passedOn(request.headers(), FORWARDED_HEADERS);
-        boolean mayBeBatched = query == null
-                && forwarded.keySet().stream().allMatch(BATCHED_HEADERS::contains)
-                && request.headers().getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE);
-        List<String> authorization = forwarded.getOrDefault(HttpHeaders.AUTHORIZATION, List.of());
+        Map<String, List<String>> headers = Forwarder.passedOn(request.headers(), FORWARDED_HEADERS);
+        Optional<String> members = query == null
+                        && !headers.containsKey(TRACE)
+                        && request.headers().getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE)
+                ? request.asMembers()
+                : Optional.empty();
+        List<String> authorization = headers.getOrDefault(HttpHeaders.AUTHORIZATION, List.of());
+        boolean hasStream = !request.stream().isEmpty();
+        return forward(
+                path,
+                headers,
+                body,
+                client,
+                bytes -> members.flatMap(more -> shared(bytes, more, hasStream, authorization)));
+    }
+
+    /** Answers any request that appends with the primary's answer. */
+    CompletionStage<Response> forward(
+            String path, HttpHeaders headers, boolean isForwarded, InputStream body, Client client) throws IOException {
+        return primary(isForwarded).isEmpty()
+                ? noPrimary()
+                : forward(
+                        path, Forwarder.passedOn(headers, FORWARDED_HEADERS), body, client, bytes -> Optional.empty());
+    }
+
+    private CompletionStage<Response> forward(
+            String path,
+            Map<String, List<String>> headers,
+            InputStream body,
+            Client client,
+            Function<byte[], Optional<SharedAppend>> share)
+            throws IOException {
         return bodies.<Supplier<CompletionStage<Response>>>read(body, bytes -> {
-                    Optional<SimpleAppend> simple = mayBeBatched
-                            ? SimpleAppend.read(bytes, config.bounds().maxMessageBytes(), request.stream())
-                            : Optional.empty();
-                    return () -> simple.isPresent()
-                            ? forwarder.append(authorization, simple.get(), client)
-                            : forwarder.append(path, forwarded, bytes, client);
+                    Optional<SharedAppend> shared = share.apply(bytes);
+                    return () -> forwarder.append(path, headers, bytes, shared, client);
                 })
                 .thenCompose(Supplier::get);
+    }
+
+    private Optional<URI> primary(boolean isForwarded) {
+        return leadership.primary().map(Member::url).filter(url -> !url.equals(config.url()) && !isForwarded);
+    }
+
+    private CompletionStage<Response> noPrimary() {
+        String last = identity.load()
+                .primary()
+                .map(url -> " (the last one was " + url + ")")
+                .orElse("");
+        return CompletableFuture.completedFuture(Problem.response(
+                ProblemType.PRIMARY_UNKNOWN,
+                "No primary is known to this node now" + last + "; try again in a moment"));
+    }
+
+    /**
+     * @param members from the request's URL and headers
+     * @return empty unless the body is small and valid; then the primary gets it as it is, and words the refusal
+     */
+    private Optional<SharedAppend> shared(byte[] body, String members, boolean hasStream, List<String> authorization) {
+        if (body.length > MAX_SHARED_BYTES) {
+            return Optional.empty();
+        }
+        int nodes = identity.load().members().map(known -> known.list().size()).orElse(1);
+        AppendRequest read;
+        try {
+            read = new JsonFormat().decode(body, name -> null, config, nodes);
+        } catch (BadRequestProblem e) {
+            return Optional.empty();
+        }
+        // In valid JSON, line ends are white space.
+        String json = new String(body, UTF_8).replace('\n', ' ');
+        if (hasStream
+                && (json.contains("\"stream\"")
+                        || json.contains("\"entries\"")
+                        || json.contains("\"expect\"")
+                        || json.contains("\\u"))) {
+            return Optional.empty(); // the members might contradict the URL
+        }
+        String line = json.substring(0, json.lastIndexOf('}')) + members + '}';
+        return Optional.of(new SharedAppend(
+                new SharedAppend.Kind(authorization, List.of(read.w(), read.timeoutMs())),
+                line.getBytes(UTF_8),
+                read.messages().size()));
     }
 }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import jakarta.json.stream.JsonGenerator;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -77,8 +78,9 @@ enum ReadFormat {
         }
         if (this == PAGE) {
             json.write("start", excerpt.log().start());
-            if (!excerpt.source().hasGaps()) {
-                json.write("end", excerpt.end());
+            EntrySource source = excerpt.source();
+            if (!source.isOneStream()) {
+                json.write("end", source.hasGaps() ? source.end() : excerpt.end());
             }
             json.write("committed", excerpt.committed());
             if (excerpt.isTrimmed()) {

@@ -44,7 +44,7 @@ record ReadParameters(String from, String limit, String level, String waitMs, Se
     }
 
     private static long from(EntrySource source, String from) {
-        if ("last".equals(from) && source.knowsNewest()) {
+        if ("last".equals(from) && source.isOneStream()) {
             return ReadRequest.NEWEST;
         }
         return "end".equals(from)

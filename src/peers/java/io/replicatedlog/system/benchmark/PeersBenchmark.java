@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures this log, etcd, JetStream and Kafka, one after the other: three nodes of each on this machine, and messages of 100 B that
- * a majority acknowledges. Not a test: only {@code ./lab peers} runs it.
+ * Measures this log, JetStream and Kafka, one after the other: three nodes of each on this machine, and messages of 100 B that
+ * a majority acknowledges. Not a test: only {@code ./lab brokers} runs it.
  */
 class PeersBenchmark {
 
@@ -30,9 +30,6 @@ class PeersBenchmark {
                                 .flatMap(List::stream))
                 .toArray());
         thisLog();
-        if (isInstalled("etcd", "etcd-server")) {
-            etcd();
-        }
         if (isInstalled("nats-server", "nats-server")) {
             withItsClient("JetStream, R3, file", "no", JetStreamCluster::new);
         }
@@ -51,14 +48,6 @@ class PeersBenchmark {
                     64,
                     512);
             measure("this log, its Java client", "yes", log);
-        }
-    }
-
-    private static void etcd() throws Exception {
-        try (EtcdCluster etcd = new EtcdCluster()) {
-            etcd.awaitPuts();
-            row("etcd, HTTP", "yes", connections -> etcd.put(connections, SECONDS), 1, 64, 512);
-            killed("etcd", etcd.killLeader());
         }
     }
 

@@ -9,6 +9,8 @@ import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Pause;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +92,33 @@ final class EtcdCluster implements AutoCloseable {
     /** Puts values of 100 B on the leader, through its HTTP gateway. */
     Wrk.Result put(int connections, int seconds) {
         return Wrk.post(client(leader()) + "/v3/kv/put", connections, seconds, PUT);
+    }
+
+    /** Creates a new key with each request, on the condition that it does not exist. */
+    Wrk.Result createOnCondition(int connections, int seconds) {
+        // Eight digits are valid Base64.
+        return Wrk.numbered(
+                client(leader()),
+                connections,
+                seconds,
+                "/v3/kv/txn",
+                "{\"compare\":[{\"key\":\"%08d\",\"target\":\"CREATE\",\"create_revision\":0}],\"success\":[{\"request_put\":"
+                        + PUT.replace("eA==", "%08d") + "}]}",
+                100_000_000);
+    }
+
+    /** The time from the start of a put until a watcher has it. */
+    double watchMs(boolean isAtLeader, int samples) throws IOException {
+        int leader = leader();
+        HttpRequest watch = HttpRequest.newBuilder(
+                        URI.create(client((leader + (isAtLeader ? 0 : 1)) % NODES) + "/v3/watch"))
+                .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"eA==\"}}"))
+                .build();
+        return EventDelay.medianMs(watch, "\"events\"", () -> post(leader, "/v3/kv/put", PUT), samples);
+    }
+
+    List<Long> pids() {
+        return processes.stream().map(Process::pid).toList();
     }
 
     private static int leader() {

@@ -68,11 +68,11 @@ final class Wrk {
                 String.format(Locale.ROOT, """
                 local threads = 0
                 function setup(thread) threads = threads + 1; thread:set('seed', threads) end
-                function init() math.randomseed(seed) end
+                function init() math.randomseed(seed + 10 * os.time()) end
                 wrk.headers['Content-Type'] = 'application/json'
                 function request()
                   local number = math.random(0, %d)
-                  return wrk.format('%s', string.format([[%s]], number), nil, string.format([[%s]], number))
+                  return wrk.format('%s', string.format([[%s]], number), nil, string.format([[%s]], number, number))
                 end
                 """, bound - 1, json.isEmpty() ? "GET" : "POST", path, json));
     }

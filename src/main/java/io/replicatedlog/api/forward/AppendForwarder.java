@@ -1,14 +1,13 @@
-package io.replicatedlog.api.append;
+package io.replicatedlog.api.forward;
 
 import static io.replicatedlog.primary.ReplicationMeters.described;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.Forwarder.Answer;
-import io.replicatedlog.api.append.ForwardBatcher.Kind;
 import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
@@ -23,7 +22,6 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;
-import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.net.ConnectException;
 import java.net.URI;
@@ -54,6 +52,9 @@ public class AppendForwarder {
      * later ones.
      */
     private static final Duration SLOW = Duration.ofMillis(100);
+
+    /** At most the limit of appends in one request. */
+    private static final int MAX_SHARED_MESSAGES = 1_000;
 
     @Inject
     private NodeConfig config;
@@ -105,16 +106,16 @@ public class AppendForwarder {
                 Math.max(config.bounds().maxRequestBytes(), Runtime.getRuntime().maxMemory() / 4);
         heap = new Semaphore((int) Math.min(heapBytes, Integer.MAX_VALUE));
         gathered = new ForwardBatcher(
-                (kind, body) -> send(
-                        "/api/v1/append",
+                (kind, lines) -> send(
+                        "/api/v1/appends",
                         Map.of(
                                 HttpHeaders.CONTENT_TYPE,
-                                List.of(MediaType.APPLICATION_JSON),
+                                List.of(JsonBody.ND_JSON),
                                 HttpHeaders.AUTHORIZATION,
                                 kind.authorization()),
-                        body.getBytes(UTF_8)),
+                        lines),
                 threads.answers(),
-                config.bounds().maxBatchEntries(),
+                Math.min(MAX_SHARED_MESSAGES, config.bounds().maxBatchEntries()),
                 config.bounds().maxRequestBytes(),
                 SLOW);
         replication.whenPrimaryChanges(this::giveUpFormerPrimaries);
@@ -141,21 +142,14 @@ public class AppendForwarder {
      *
      * @param path and query of the request
      * @param headers that the primary needs, with their values
+     * @param shared the same append for a request with others; empty if it must be sent alone
      */
-    CompletionStage<Response> append(String path, Map<String, List<String>> headers, byte[] body, Client from) {
-        return append(from, body.length, () -> send(path, headers, body));
-    }
-
-    /**
-     * Forwards an append of one message to the primary, in one request with others that have the same options.
-     *
-     * @param authorization the header's values
-     */
-    CompletionStage<Response> append(List<String> authorization, SimpleAppend append, Client from) {
-        return append(
-                from,
-                append.message().length(),
-                () -> gathered.append(new Kind(authorization, append.options()), append));
+    public CompletionStage<Response> append(
+            String path, Map<String, List<String>> headers, byte[] body, Optional<SharedAppend> shared, Client from) {
+        Supplier<CompletableFuture<Answer>> alone = () -> send(path, headers, body);
+        return shared.isPresent()
+                ? append(from, body.length + shared.get().line().length, () -> gathered.append(shared.get(), alone))
+                : append(from, body.length, alone);
     }
 
     private CompletionStage<Response> append(Client from, int bytes, Supplier<CompletableFuture<Answer>> send) {

@@ -1,4 +1,4 @@
-package io.replicatedlog.api.append;
+package io.replicatedlog.api.forward;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

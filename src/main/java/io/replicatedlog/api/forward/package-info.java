@@ -1,0 +1,2 @@
+/** Sends the appends that reach a secondary on to the primary. */
+package io.replicatedlog.api.forward;

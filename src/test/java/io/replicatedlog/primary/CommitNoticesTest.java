@@ -1,0 +1,72 @@
+package io.replicatedlog.primary;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class CommitNoticesTest extends SampleReplication {
+
+    @BeforeEach
+    void establish() {
+        start(1);
+        answer(one, 0);
+        answer(two, 0);
+        node.time.advance(CommitNotices.QUIET_MS);
+    }
+
+    @Test
+    void shouldTellEachSecondaryOfACommitAsSoonAsItIsIdle() {
+        append();
+
+        answer(one, 1);
+        assertThat(one.last().committed()).isEqualTo(1);
+        assertThat(one.last().records()).isEmpty();
+        assertThat(two.last().committed()).as("its batch is still under way").isZero();
+
+        answer(two, 1);
+        assertThat(two.last().committed()).isEqualTo(1);
+    }
+
+    @Test
+    void shouldSendABatchWithoutWaitingForANotice() {
+        append();
+        answer(one, 1);
+
+        append();
+
+        assertThat(one.last().records().end()).isEqualTo(2);
+        assertThat(one.last().records()).hasSize(1);
+    }
+
+    @Test
+    void shouldAddNoCallWhileAppendsFollowEachOtherAndOneAfterTheLast() {
+        appendAndAnswer();
+        int calls = one.calls();
+
+        for (int i = 0; i < 50; i++) {
+            node.time.advance(1);
+            appendAndAnswer();
+        }
+        assertThat(one.calls()).isEqualTo(calls + 50);
+
+        node.time.advance(2 * CommitNotices.QUIET_MS);
+        executor.run();
+        assertThat(one.calls()).isEqualTo(calls + 51);
+        assertThat(one.last().committed()).isEqualTo(51);
+    }
+
+    private void appendAndAnswer() {
+        append();
+        answer(one, node.log.end());
+        answer(two, node.log.end());
+    }
+
+    private void append() {
+        node.primary.appends().append(Append.of(List.of("m".getBytes(UTF_8)), new WriteQuorum(1)), LONG_MS);
+        replication.appended();
+        executor.run();
+    }
+}
