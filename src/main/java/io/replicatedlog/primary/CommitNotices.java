@@ -6,13 +6,13 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when secondaries get a call that only carries the committed offset. On a quiet log that is at once. While
- * commits follow each other closely, batches carry the offset, and only the last commit of a burst gets a call.
+ * an append follows each commit closely, batches carry the offset, and only the last commit of a burst gets a call.
  *
  * <p>Thread-safe: guarded by its own monitor, which is not held while notices are sent.
  */
 final class CommitNotices {
 
-    /** The time without a commit after which a log is quiet, in milliseconds. */
+    /** The time from a commit to the next append from which on a log is quiet, in milliseconds. */
     static final long QUIET_MS = 4;
 
     private final LongSupplier committed;
@@ -26,6 +26,12 @@ final class CommitNotices {
     private long seenMs;
     private boolean isTimed;
 
+    /** True from a commit until the next append. */
+    private volatile boolean awaitsAppend = true;
+
+    /** Whether the first append since the last commit has found a quiet log. */
+    private boolean wasQuiet;
+
     /** The committed offset for which notices may be sent. */
     private volatile long released = -1;
 
@@ -35,12 +41,21 @@ final class CommitNotices {
         this.clock = clock;
         this.scheduler = scheduler;
         this.send = send;
-        this.seenMs = clock.nowMs() - QUIET_MS;
     }
 
     /** Returns whether secondaries that no batch is about to reach should be told of the committed offset now. */
     boolean isDue() {
         return released == committed.getAsLong();
+    }
+
+    /** Call it after the appends of each request, before they are sent. */
+    void appended() {
+        if (awaitsAppend) {
+            synchronized (this) {
+                wasQuiet = awaitsAppend ? clock.nowMs() - seenMs >= QUIET_MS : wasQuiet;
+                awaitsAppend = false;
+            }
+        }
     }
 
     /** Call it whenever the committed offset may have moved. */
@@ -55,10 +70,11 @@ final class CommitNotices {
         if (offset == seen) {
             return false;
         }
-        long nowMs = clock.nowMs();
-        boolean isQuiet = nowMs - seenMs >= QUIET_MS;
+        boolean isQuiet = wasQuiet;
+        wasQuiet = false;
+        awaitsAppend = true;
         seen = offset;
-        seenMs = nowMs;
+        seenMs = clock.nowMs();
         if (isQuiet) {
             released = offset;
         } else if (!isTimed) {

@@ -253,6 +253,7 @@ public final class Replication implements SecondaryReplicator.Listener {
 
     /** As {@link #wake}, after the appends of a request. */
     void appended() {
+        notices.appended();
         replicators.values().forEach(SecondaryReplicator::appended);
     }
 

@@ -14,7 +14,8 @@ class CommitNoticesTest extends SampleReplication {
         start(1);
         answer(one, 0);
         answer(two, 0);
-        node.time.advance(CommitNotices.QUIET_MS);
+        node.time.advance(2 * CommitNotices.QUIET_MS);
+        executor.run();
     }
 
     @Test
@@ -58,8 +59,10 @@ class CommitNoticesTest extends SampleReplication {
         assertThat(one.last().committed()).isEqualTo(51);
     }
 
+    /** The answers take longer than the time after which a log is quiet. */
     private void appendAndAnswer() {
         append();
+        node.time.advance(3 * CommitNotices.QUIET_MS);
         answer(one, node.log.end());
         answer(two, node.log.end());
     }

@@ -162,6 +162,7 @@ class ReplicaDurabilityTest extends ReplicaFixture {
     void shouldRememberItsPrimaryAndTheCommittedOffsetAfterACrash() throws IOException {
         receive(batch(SECOND, 0, 0, "ab"));
         receive(batch(SECOND, 2, 2, "").committed(2));
+        receive(batch(SECOND, 2, 2, "").committed(2)); // an idle probe
         crash(new Random(1));
 
         assertThat(replica.status().currentEpoch()).contains(SECOND);

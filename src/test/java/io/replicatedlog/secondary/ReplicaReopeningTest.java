@@ -168,6 +168,10 @@ class ReplicaReopeningTest extends ReplicaFixture {
     @Test
     void shouldStoreTheCommittedOffsetOverAConcurrentChange() {
         reopen();
+        receive(batch(FIRST, 1, 10, "").committed(2));
+        assertThat(identity.load().committed())
+                .as("after a notice, which must not wait for the disk")
+                .isLessThan(2);
         for (long other : new long[] {1, 7}) {
             hooks.beforeForce(() -> identity.update(before -> before.committed(other)));
 

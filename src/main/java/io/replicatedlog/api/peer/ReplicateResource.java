@@ -1,5 +1,7 @@
 package io.replicatedlog.api.peer;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.replicatedlog.api.FromNodes;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.election.Leadership;
@@ -8,6 +10,7 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
@@ -213,7 +216,8 @@ public class ReplicateResource {
     }
 
     static Response acknowledge(Acknowledgement acknowledgement) {
-        return Response.ok(WireJson.write(acknowledgement), MediaType.APPLICATION_JSON_TYPE)
+        return Response.ok(
+                        new ShortBody(WireJson.write(acknowledgement).getBytes(UTF_8)), MediaType.APPLICATION_JSON_TYPE)
                 .build();
     }
 }
