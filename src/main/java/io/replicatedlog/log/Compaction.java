@@ -44,7 +44,7 @@ final class Compaction {
         long start = segments.start().offset();
         SegmentIndex index = new SegmentIndex(start);
         try {
-            copy(segments.of(start), start, index);
+            copy(segments.of(start), new Segment(start, disk.open(Repair.NAME), index));
         } catch (IOException | DamagedRecordException e) {
             disk.delete(Repair.NAME);
             return;
@@ -53,10 +53,11 @@ final class Compaction {
         segments.add(new Segment(start, disk.open(Segment.name(start)), index), false);
     }
 
-    private void copy(Segment from, long start, SegmentIndex index) throws IOException, DamagedRecordException {
-        try (Segment copy = new Segment(start, disk.open(Repair.NAME), index)) {
+    /** Fills a new segment with the entries of another one from its own first offset on, forces it, and closes it. */
+    static void copy(Segment from, Segment copy) throws IOException, DamagedRecordException {
+        try (copy) {
             copy.truncateFile();
-            for (long next = start; next < from.end(); next = copy.end()) {
+            for (long next = copy.first(); next < from.end(); next = copy.end()) {
                 copy.append(from.read(next, Integer.MAX_VALUE, COPY_BYTES));
             }
             copy.force();

@@ -54,9 +54,17 @@ final class DurableMarker implements Closeable {
         }
         ByteBuffer bytes = ByteBuffer.allocate(BYTES);
         file.read(0, bytes);
+        return decode(bytes.flip());
+    }
+
+    /** Empty if the content of the file is damaged. */
+    static Optional<Note> decode(ByteBuffer bytes) {
+        if (bytes.limit() != BYTES) {
+            return Optional.empty();
+        }
         int flags = bytes.getInt(12);
         Note note = new Note(bytes.getLong(4), (flags & LOSSY) != 0, (flags & FULL) != 0);
-        return bytes.flip().equals(encode(note)) ? Optional.of(note) : Optional.empty();
+        return bytes.equals(encode(note)) ? Optional.of(note) : Optional.empty();
     }
 
     void write(Note note) throws IOException {

@@ -68,6 +68,11 @@ final class ReadView {
         return end;
     }
 
+    /** A number that changes whenever entries that were read may have been replaced. */
+    long changes() {
+        return changes;
+    }
+
     /** Sets the end after an append. */
     void extend(long newEnd) {
         end = newEnd;

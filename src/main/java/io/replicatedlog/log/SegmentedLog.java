@@ -24,6 +24,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private final LogReader reader;
     private final LogWriter writer;
     private final FailureRecovery recovery;
+    private final Erasure erasure;
     private final Holds holds;
 
     /**
@@ -61,6 +62,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
         SegmentWriter segments = new SegmentWriter(disk, limits.segmentBytes(), failure, files, notices::add);
         this.writer = new LogWriter(disk, locks, failure, files, segments);
         this.recovery = new FailureRecovery(disk, limits, locks, failure, files, notices::add);
+        this.erasure = new Erasure(disk, limits.reserveBytes(), locks, failure, files.view());
         this.holds = new Holds(this, () -> freeBytes(disk, limits));
     }
 
@@ -170,6 +172,16 @@ public final class SegmentedLog implements Log, AutoCloseable {
     @Override
     public void trim(long start) {
         writer.trim(start);
+    }
+
+    /**
+     * Removes from the disk what is trimmed, but shares a file with other entries. Does nothing while the disk lacks the
+     * space for a copy of that file, or the storage has failed.
+     *
+     * @return the number of bytes that were copied
+     */
+    public long erase() {
+        return erasure.run();
     }
 
     @Override

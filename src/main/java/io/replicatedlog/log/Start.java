@@ -37,15 +37,16 @@ record Start(long offset, long epoch) {
         if (stored.isEmpty()) {
             return ZERO;
         }
-        byte[] bytes = stored.get();
+        return decode(stored.get()).orElseThrow(() -> Damage.of(disk, disk.locate(NAME) + " is damaged"));
+    }
+
+    /** Empty if the content of the file is damaged. */
+    static Optional<Start> decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
-        if (bytes.length == BYTES) {
-            Start start = new Start(in.getLong(4), in.getLong(12));
-            if (in.equals(ByteBuffer.wrap(start.encode()))) {
-                return start;
-            }
-        }
-        throw Damage.of(disk, disk.locate(NAME) + " is damaged");
+        return bytes.length == BYTES
+                ? Optional.of(new Start(in.getLong(4), in.getLong(12)))
+                        .filter(start -> in.equals(ByteBuffer.wrap(start.encode())))
+                : Optional.empty();
     }
 
     /** Stores the start; durable on return. */

@@ -35,6 +35,11 @@ public final class DataDirectory implements AutoCloseable {
     private static final long WATCH_PERIOD_MS = 1_000;
     private static final long SCRUB_AGAIN_MS = 60_000;
 
+    private static final long ERASE_PERIOD_MS = 10_000;
+
+    /** The average rate of the copies that erase trimmed entries. Retention would otherwise cause a copy in each period. */
+    private static final long ERASE_BYTES_PER_MS = 64;
+
     private final NodeConfig config;
     private final NodeThreads threads;
     private final Function<Member, Peer> peers;
@@ -72,6 +77,7 @@ public final class DataDirectory implements AutoCloseable {
             threads.every(WATCH_PERIOD_MS, storage::watch);
             threads.every(WATCH_PERIOD_MS, storage::check);
             threads.execute(this::scrub);
+            threads.after(ERASE_PERIOD_MS, this::erase);
         });
     }
 
@@ -87,6 +93,15 @@ public final class DataDirectory implements AutoCloseable {
             if (periodMs > 0) {
                 threads.after(periodMs, this::scrub);
             }
+        }
+    }
+
+    private void erase() {
+        long copied = 0;
+        try {
+            copied = storage.erase();
+        } finally {
+            threads.after(ERASE_PERIOD_MS + copied / ERASE_BYTES_PER_MS, this::erase);
         }
     }
 

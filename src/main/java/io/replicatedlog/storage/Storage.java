@@ -246,6 +246,13 @@ public final class Storage implements AutoCloseable {
         });
     }
 
+    /** As {@link SegmentedLog#erase}; 0 for a log in memory. */
+    public long erase() {
+        return files.filter(opened -> !isClosing)
+                .map(opened -> opened.log().erase())
+                .orElse(0L);
+    }
+
     /** The number of segments that were repaired since the start. */
     public long repaired() {
         return repaired.get();

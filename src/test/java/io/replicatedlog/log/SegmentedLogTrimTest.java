@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files of a log after trims. Each segment has two entries. */
 class SegmentedLogTrimTest {
@@ -39,6 +42,37 @@ class SegmentedLogTrimTest {
         log.trim(5);
         assertThat(segments()).as("an empty segment replaces the active one").containsExactly(Segment.name(5));
         assertThat(append(log, 3, "f")).isEqualTo(5);
+    }
+
+    /** Offset 3 is in a complete segment, offset 5 in the active one. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldEraseTrimmedEntriesAndKeepTheOthersWhereverItIsInterrupted(int start) throws IOException {
+        append(log, 3, "f");
+        log.force();
+        log.trim(start);
+        List<String> kept = messages(log);
+        for (int calls = 0; calls < 30; calls++) {
+            SimulatedDisk failing = disk.copy();
+            SegmentedLog interrupted = new SegmentedLog(failing, LIMITS);
+            failing.failAfter(calls);
+            interrupted.erase();
+            failing.crash(new Random(calls));
+            failing.heal();
+
+            try (SegmentedLog opened = new SegmentedLog(failing, LIMITS)) {
+                assertThat(messages(opened)).as("after %d calls", calls).isEqualTo(kept);
+                opened.erase();
+                assertThat(failing.list()).doesNotContain(Erasure.NAME, Segment.name(start - 1));
+            }
+        }
+
+        assertThat(log.erase()).isEqualTo(RecordFormat.HEADER_BYTES + 1);
+
+        assertThat(segments()).first().isEqualTo(Segment.name(start));
+        assertThat(messages(log)).isEqualTo(kept);
+        assertThat(log.erase()).as("nothing is left to erase").isZero();
+        assertThat(append(log, 3, "g")).isEqualTo(6);
     }
 
     @Test

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Trimming deletes the oldest entries on every node; they do not return. */
+/** Trimming deletes the oldest entries on every node. {@link StreamsIT} restarts and refills trimmed nodes. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
 class TrimIT {
 
     @Test
-    void shouldTrimEveryNodeAndRefillAnEmptyNodeFromTheStartOffset(LibertyCluster cluster) {
+    void shouldTrimEveryNodeAndEraseTheMessages(LibertyCluster cluster) {
         appendFive(cluster);
         LogClient secondary = cluster.secondary(1).client();
 
@@ -35,17 +35,11 @@ class TrimIT {
         awaitStart(cluster, 3);
         cluster.nodes().forEach(node -> assertTrimmedTo3(node.client()));
 
-        cluster.nodes().forEach(LibertyNode::kill);
-        cluster.heal();
-        awaitStart(cluster, 3);
+        await("the trimmed messages are erased")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> node.segments().get(0).endsWith("00000000000000000003.log")));
         cluster.nodes().forEach(node -> assertTrimmedTo3(node.client()));
-
-        cluster.secondary(2).kill();
-        cluster.secondary(2).moveDataAway();
-        cluster.heal();
-        awaitStart(cluster, 3);
-        cluster.awaitAllCaughtUp();
-        assertTrimmedTo3(cluster.secondary(2).client());
     }
 
     private static void appendFive(LibertyCluster cluster) {

@@ -1,0 +1,105 @@
+package io.replicatedlog.backup;
+
+import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.CorruptRecordException;
+import io.replicatedlog.log.DirectoryScan;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.log.Records;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.zip.CRC32C;
+
+/**
+ * Writes what is intact in a data directory as a backup. A log has no gaps, so an entry that is lost becomes one with an
+ * empty message, without a key or a stream. All other entries keep their offsets. Not thread-safe.
+ */
+public final class Salvage {
+
+    private final OutputStream out;
+    private final CRC32C crc = new CRC32C();
+    private final List<String> lost = new ArrayList<>();
+    private Content content;
+
+    /** The last entry that was written; {@code null} before the first. */
+    private Entry last;
+
+    /** @param lost a line for each range of entries that are not intact */
+    public record Result(Content content, List<String> lost) {}
+
+    private Salvage(OutputStream out) {
+        this.out = out;
+    }
+
+    /**
+     * Only reads the directory. The backup is of a new log, since its content differs from that of the old one.
+     *
+     * @throws IOException if the directory has no log, or cannot be read, or the backup cannot be written
+     */
+    public static Result run(Path directory, OutputStream backup) throws IOException {
+        DirectoryScan scan = new DirectoryScan(directory);
+        Salvage salvage = new Salvage(backup);
+        Part part = new Part(UUID.randomUUID(), scan.start(), scan.startEpoch(), RecordFormat.VERSION);
+        salvage.write(part.encode());
+        salvage.content = Content.startingWith(part).withMark(Part.BEGIN_BYTES);
+        scan.read(salvage::add);
+        boolean endsInsideAppend = salvage.last != null && salvage.last.isContinued();
+        long end = Math.max(scan.knownEnd(), salvage.content.end() + (endsInsideAppend ? 1 : 0));
+        salvage.fillBefore(new Entry(end, 0, 0, "", ""));
+        backup.write(Part.end(end, salvage.crc).array());
+        backup.flush();
+        return new Result(salvage.content.withMark(Part.END_BYTES), List.copyOf(salvage.lost));
+    }
+
+    private void add(Records records) throws IOException {
+        if (records.epochAt(records.first()) >= content.lastEpoch()) { // otherwise left by an interrupted truncation
+            fillBefore(records.headerAt(records.first()));
+            append(records);
+        }
+    }
+
+    /** Replaces the lost entries before an intact one. They complete the appends of their neighbours. */
+    private void fillBefore(Entry next) throws IOException {
+        long from = content.end();
+        if (from == next.offset()) {
+            return;
+        }
+        lost.add(from + 1 == next.offset() ? "offset " + from : "offsets " + from + " to " + (next.offset() - 1));
+        long firstOfNext = next.offset() - RecordFormat.index(next.group());
+        for (long offset = from; offset < next.offset(); offset++) {
+            boolean isOfNext = offset >= firstOfNext;
+            int afterLast = last != null && last.isContinued() ? RecordFormat.index(last.group()) + 1 : 0;
+            int index = isOfNext ? (int) (offset - firstOfNext) : afterLast;
+            Entry blank = new Entry(
+                    offset,
+                    isOfNext ? next.epoch() : content.lastEpoch(),
+                    last == null ? next.timestamp() : last.timestamp(),
+                    RecordFormat.group(index, isOfNext ? index + 2 : index + 1),
+                    "",
+                    "");
+            try {
+                append(Records.parse(offset, ByteBuffer.wrap(RecordFormat.encode(blank))));
+            } catch (CorruptRecordException e) {
+                throw new IOException("The intact entries do not fit together at offset " + offset, e);
+            }
+        }
+    }
+
+    private void append(Records records) throws IOException {
+        write(records.bytes());
+        content = content.with(records);
+        last = records.headerAt(records.end() - 1);
+    }
+
+    private void write(ByteBuffer bytes) throws IOException {
+        byte[] copy = new byte[bytes.remaining()];
+        bytes.get(copy);
+        crc.update(copy);
+        out.write(copy);
+    }
+}
