@@ -3,6 +3,9 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.client.AppendOptions;
+import io.replicatedlog.client.Appended;
+import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -11,7 +14,13 @@ import io.replicatedlog.system.fixture.NumberReader;
 import io.replicatedlog.system.fixture.NumberWriter;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,10 +40,11 @@ class ClientIT {
     @Timeout(value = 60, unit = TimeUnit.MINUTES)
     void shouldAppendAndFollowEachNumberOnceWhilePrimariesFail() {
         NumberReader reader = new NumberReader();
+        Queue<CompletableFuture<Appended>> refusals = new ConcurrentLinkedQueue<>();
         try (LibertyCluster cluster = LibertyCluster.start("client", 2, Map.of("REPLICATEDLOG_FAILOVER", "automatic"));
                 LogClient appending = client(cluster);
                 LogClient following = client(cluster);
-                NumberWriter writer = NumberWriter.start(appending::append)) {
+                NumberWriter writer = NumberWriter.start(number -> append(appending, number, refusals))) {
             following.follow(0, Level.COMMITTED).subscribe(reader);
             awaitProgress(writer);
             for (int round = 0; round < ROUNDS; round++) {
@@ -59,7 +69,46 @@ class ClientIT {
             cluster.awaitAllCaughtUp();
             assertThat(cluster.nodes())
                     .allSatisfy(node -> assertThat(node.client().end()).isEqualTo(count));
+            assertThat(refusals).isNotEmpty().allMatch(CompletableFuture::isCompletedExceptionally);
+            assertKeysShareRequests(cluster.awaitLeader());
         }
+    }
+
+    /** Mixes all kinds of appends, and adds some whose condition fails. */
+    private static CompletionStage<Appended> append(
+            LogClient log, String number, Queue<CompletableFuture<Appended>> refusals) {
+        AppendOptions options = new AppendOptions();
+        long value = Long.parseLong(number);
+        if (value % 100 == 50) {
+            refusals.add(log.stream("first-2")
+                    .append("again", options.expectedEmpty())
+                    .toCompletableFuture());
+        }
+        return switch ((int) (value % 10)) {
+            case 1, 7 -> log.append(number, options.key("key\\" + number));
+            case 2 -> log.stream("first-" + number).append(number, options.expectedEmpty());
+            case 3 -> log.appendAll(new AtomicAppend().add("atomic", number));
+            case 4 -> log.stream("plain").append(number);
+            default -> log.append(number);
+        };
+    }
+
+    /** The client falls back to single requests silently. It asks for the token once for each request. */
+    private static void assertKeysShareRequests(LibertyNode node) {
+        AtomicInteger requests = new AtomicInteger();
+        try (LogClient log = LogClient.builder(node.url())
+                .token(() -> {
+                    requests.incrementAndGet();
+                    return null;
+                })
+                .build()) {
+            IntStream.range(0, 1_000)
+                    .mapToObj(i -> log.append("m", new AppendOptions().key("shared-" + i))
+                            .toCompletableFuture())
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        assertThat(requests).hasValueLessThan(500);
     }
 
     private static LogClient client(LibertyCluster cluster) {

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * log.append("order 17 was paid", new AppendOptions().w(WriteConcern.ALL).key("payment-17"));
  * }</pre>
  *
- * <p>The client sends a message with a key or a condition in a separate request, which is slower than a shared request.
+ * <p>Appends with keys and conditions share requests. Each of them has its own outcome.
  */
 public final class AppendOptions {
 
@@ -150,12 +150,8 @@ public final class AppendOptions {
         return new AppendOptions(w, key, since, OptionalLong.empty(), "");
     }
 
-    /** Returns whether messages with these options and with the others can share a request. */
-    boolean canShareRequest(AppendOptions others) {
-        return isShareable() && others.isShareable() && w.equals(others.w);
-    }
-
-    private boolean isShareable() {
+    /** Returns whether messages with these options can share a key that the client generates. */
+    boolean isPlain() {
         return key == null && since.isEmpty() && expectedEnd.isEmpty();
     }
 }

@@ -1,13 +1,12 @@
 package io.replicatedlog.client;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongPredicate;
 
 /**
- * Limits the messages that a client has accepted. A message keeps its permit until the callbacks of its answer start. A
+ * Limits the messages that a client has accepted. A message keeps its permit until it has an answer. A
  * caller that awaits {@link #ready} has a permit reserved for its next message.
  *
  * <p>Not thread-safe: guarded by the monitor of {@link Appender}.
@@ -18,19 +17,24 @@ final class AppendPermits {
 
     private final int maxMessages;
     private final long maxBytes;
-    private final Callbacks callbacks;
-    private final Deque<Stage<Void>> waiting = new ArrayDeque<>();
+    private final LongPredicate hasTime;
+    private final Completions completions;
+    private final Deque<CallStage<Void>> waiting = new ArrayDeque<>();
     private int messages;
     private long bytes;
 
     /** The number of callers whose {@link #ready} has completed, and that have not appended since. */
     private int reserved;
 
-    /** @param maxBytes the limit in bytes; the last accepted message may exceed the limit */
-    AppendPermits(int maxMessages, long maxBytes, Callbacks callbacks) {
+    /**
+     * @param maxBytes the limit in bytes; the last accepted message may exceed the limit
+     * @param hasTime tells whether an append behind pending messages of a given size can expect its answer before it expires
+     */
+    AppendPermits(int maxMessages, long maxBytes, LongPredicate hasTime, Completions completions) {
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
-        this.callbacks = callbacks;
+        this.hasTime = hasTime;
+        this.completions = completions;
     }
 
     /** @return false if the client must reject the message */
@@ -44,17 +48,18 @@ final class AppendPermits {
         return true;
     }
 
-    /** @return the stages of the callers that have a permit now; to be completed outside the monitor */
-    List<Stage<Void>> release(int count, long size) {
+    void release(int count, long size) {
         messages -= count;
         bytes -= size;
+    }
+
+    /** Decides the stages of the waiting callers that have a permit now. */
+    void admitWaiting() {
         dropStaleReservations();
-        List<Stage<Void>> next = new ArrayList<>();
         while (!waiting.isEmpty() && isAvailable()) {
             reserved++;
-            next.add(waiting.remove());
+            completions.decide(waiting.remove(), null, null);
         }
-        return next;
     }
 
     /**
@@ -66,13 +71,13 @@ final class AppendPermits {
             reserved++;
             return READY;
         }
-        Stage<Void> stage = new Stage<>(callbacks);
+        CallStage<Void> stage = new CallStage<>(completions);
         waiting.add(stage);
         return stage;
     }
 
     private boolean isAvailable() {
-        return messages + reserved < maxMessages && bytes < maxBytes;
+        return messages + reserved < maxMessages && bytes < maxBytes && hasTime.test(bytes);
     }
 
     /**

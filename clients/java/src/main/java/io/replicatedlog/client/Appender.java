@@ -1,9 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,6 +12,9 @@ import java.util.function.Supplier;
  * Sends messages in the order of the appends, one request at a time. Messages that are appended while a request is
  * pending share the next one. So a single message is sent at once, and requests grow with the load.
  *
+ * <p>Threads that an answer wakes usually append again at once. If there are several, the next request waits a moment for them.
+ * Otherwise they would form two groups that take turns, and need twice the requests.
+ *
  * <p>Thread-safe: guarded by its own monitor. The monitor is free while the appender sends requests, completes stages
  * or waits.
  */
@@ -23,32 +24,22 @@ final class Appender {
 
     private static final String ENDED = "An earlier append failed, and the client accepts no appends after a failure";
 
-    /** The HTTP status for a request that exceeds the size limit of the log. */
-    private static final int TOO_LARGE = 413;
-
-    /** The type of the refusal of a request that would create a stream beyond the limit of the log. */
-    private static final String TOO_MANY_STREAMS = "too-many-streams";
+    /** The longest time for which a request waits for the threads that the last answer has woken. */
+    private static final long GATHER_MS = 1;
 
     private final Nodes nodes;
     private final Supplier<String> keys;
     private final Limits limits;
-
-    /** Runs the dependent actions of the stages. */
-    private final Callbacks callbacks;
-
-    /** Completes the stages of one request after another, while the next request is pending. */
-    private final Serial completions = new Serial();
-
+    private final Completions completions;
+    private final Pace pace;
+    private final BatchQueue unsent;
     private final AppendPermits permits;
 
-    /** The batches that are not sent yet, in order. Only the last batch grows. Empty while no request is pending. */
-    private final Deque<MessageBatch> unsent = new ArrayDeque<>();
+    /** The number of appends for which the next request still waits. */
+    private int expected;
 
-    /**
-     * The size limit of the next requests. Below the configured limit after the log, or a proxy in front of the log,
-     * has refused a request for its size.
-     */
-    private int requestBytes;
+    /** The number of requests that have ended. */
+    private long rounds;
 
     /** The pending request; {@code null} for none. */
     private Pending pending;
@@ -64,8 +55,8 @@ final class Appender {
     /** The reason why appends are rejected; {@code null} while they are accepted. */
     private Reason closed;
 
-    /** Set once no further request may be sent. */
-    private boolean isAborted;
+    /** The reason why no further request may be sent; {@code null} while there is none. */
+    private String abortedBecause;
 
     /** Completes once the appender is closed, no request is pending, and the callbacks of the last answer have run. */
     private final CompletableFuture<Void> terminated = new CompletableFuture<>();
@@ -88,19 +79,19 @@ final class Appender {
             long timeoutMs,
             boolean endsAfterFailure) {}
 
-    private record Pending(MessageBatch batch, Call call) {}
+    /** @param shared {@code null} for a request with one batch */
+    private record Pending(List<MessageBatch> batches, SharedRequest shared, Call call, long startedMs) {}
 
-    /**
-     * @param keys generates a new {@code Idempotency-Key} for each request
-     * @param callbacks runs the dependent actions of the stages, in the order of the stages
-     */
-    Appender(Nodes nodes, Supplier<String> keys, Limits limits, Callbacks callbacks) {
+    /** @param keys generates a new {@code Idempotency-Key} for each batch */
+    Appender(Nodes nodes, Supplier<String> keys, Limits limits, Completions completions) {
         this.nodes = nodes;
         this.keys = keys;
         this.limits = limits;
-        this.requestBytes = limits.requestBytes();
-        this.callbacks = callbacks;
-        this.permits = new AppendPermits(limits.messages(), limits.bytes(), callbacks);
+        this.completions = completions;
+        this.pace = new Pace(limits.requestBytes(), limits.timeoutMs(), nodes.answerTimeoutMs());
+        this.unsent = new BatchQueue(limits, pace);
+        this.permits = new AppendPermits(
+                limits.messages(), limits.bytes(), bytes -> pace.hasTimeFor(unsent.size(), bytes), completions);
     }
 
     /**
@@ -108,12 +99,15 @@ final class Appender {
      * @param stream the name of the message's stream; empty for none
      */
     CompletableFuture<Appended> append(byte[] message, String stream, AppendOptions options) {
-        return append(message, stream, options, false);
+        return append(message, stream, options, 0);
     }
 
-    /** @param members the result of {@link AtomicAppend#json} */
-    CompletableFuture<Appended> appendAtomic(byte[] members, AppendOptions options) {
-        return append(members, "", options, true);
+    /**
+     * @param members the result of {@link AtomicAppend#json}
+     * @param messages the number of its messages
+     */
+    CompletableFuture<Appended> appendAtomic(byte[] members, int messages, AppendOptions options) {
+        return append(members, "", options, messages);
     }
 
     /** Fails an append that any log would refuse, without a request. */
@@ -123,31 +117,25 @@ final class Appender {
                 closed = Reason.EARLIER_APPEND;
             }
         }
-        return Stage.failed(callbacks, refused);
+        return Stage.failed(completions.callbacks(), refused);
     }
 
-    private CompletableFuture<Appended> append(byte[] message, String stream, AppendOptions options, boolean isAtomic) {
-        Stage<Appended> stage = new Stage<>(callbacks);
+    /** @param atomicMessages 0 for a single message */
+    private CompletableFuture<Appended> append(byte[] json, String stream, AppendOptions options, int atomicMessages) {
+        CallStage<Appended> stage = new CallStage<>(completions);
+        long deadlineMs = nodes.time().nowMs() + limits.timeoutMs();
         Optional<Pending> next;
         synchronized (this) {
-            if (closed != null || !permits.tryAcquire(message.length)) {
-                return Stage.failed(callbacks, reject());
+            if (closed != null || !permits.tryAcquire(json.length)) {
+                return Stage.failed(completions.callbacks(), reject());
             }
-            MessageBatch last = unsent.peekLast();
-            boolean isShared = !isAtomic
-                    && last != null
-                    && last.accepts(options, message.length, limits.requestMessages(), requestBytes);
-            MessageBatch batch =
-                    isShared ? last : new MessageBatch(options, nodes.time().nowMs() + limits.timeoutMs());
-            if (isAtomic) {
-                batch.addAtomic(message, stage);
+            if (atomicMessages > 0) {
+                unsent.newBatch(options, deadlineMs).addAtomic(json, atomicMessages, stage);
             } else {
-                batch.add(message, stream, stage);
+                unsent.batchFor(options, json.length, deadlineMs).add(json, stream, stage);
             }
-            if (!isShared) {
-                unsent.add(batch);
-            }
-            next = pending == null ? prepareNext() : Optional.empty();
+            expected = Math.max(0, expected - 1);
+            next = prepareNext();
         }
         next.ifPresent(this::send);
         return stage;
@@ -166,8 +154,17 @@ final class Appender {
         return new UnavailableException(Reason.FULL, "Too many pending appends; await ready() first", null);
     }
 
-    /** @see AppendPermits#ready */
-    synchronized CompletableFuture<Void> ready() {
+    /** Waits for a permit, and before that for callbacks that are too far behind the log: their answers would fill the memory. */
+    CompletableFuture<Void> ready() {
+        if (completions.callbacks().waiting() < limits.messages()) {
+            return permit();
+        }
+        Stage<Void> now = new Stage<>(completions.callbacks());
+        now.complete(null);
+        return now.thenCompose(turn -> permit());
+    }
+
+    private synchronized CompletableFuture<Void> permit() {
         return permits.ready();
     }
 
@@ -178,160 +175,191 @@ final class Appender {
 
     /** Rejects new messages. @return completes once the last answer has arrived and its callbacks have run */
     CompletableFuture<Void> close() {
-        boolean isIdle;
-        synchronized (this) {
-            closed = Reason.CLOSED;
-            isIdle = pending == null;
-        }
-        if (isIdle) {
-            completions.execute(() -> callbacks.enqueue(() -> terminated.complete(null)));
-        }
+        proceed(() -> closed = Reason.CLOSED);
         return terminated;
     }
 
     /** Fails all appends without an answer, and sends no further request. */
     void abort(String why) {
-        List<MessageBatch> failed;
-        synchronized (this) {
-            isAborted = true;
-            failed = List.copyOf(unsent);
-            unsent.clear();
-        }
+        proceed(() -> abortedBecause = why);
         currentCall().ifPresent(call -> call.abort(Reason.CLOSED, why));
-        completions.execute(() -> {
-            failed.forEach(batch -> batch.fail(new UnavailableException(Reason.CLOSED, "Not sent: " + why, null)));
-            publish(failed);
-        });
     }
 
     private synchronized Optional<Call> currentCall() {
         return Optional.ofNullable(pending).map(Pending::call);
     }
 
-    /** Makes the next batch the pending request. The caller holds the monitor, and sends the request afterwards. */
-    private Optional<Pending> prepareNext() {
-        MessageBatch batch = unsent.poll();
-        if (batch == null) {
-            pending = null;
-        } else {
-            // Shorter than the time-out of a node, which answers in time that acknowledgements are missing. So the
-            // client can distinguish a waiting node from a silent one.
-            long waitMs = nodes.answerTimeoutMs() * 3 / 4;
-            NodeRequest request = batch.toRequest(keys.get(), batch.waitsForMajority() ? committedEnd : end, waitMs);
-            pending = new Pending(batch, new Call(nodes, request, batch.deadlineMs()));
-        }
-        return Optional.ofNullable(pending);
-    }
-
-    private void send(Pending next) {
-        CompletableFuture<Reply> reply;
-        try {
-            reply = next.call().send();
-        } catch (RuntimeException | Error e) { // for example out of memory
-            finish(next.batch(), null, next.call().exception(e));
-            return;
-        }
-        reply.thenApply(ReplyJson::appended)
-                .whenComplete((first, failure) -> finish(
-                        next.batch(),
-                        first,
-                        failure == null ? null : next.call().exception(failure)));
-    }
-
-    /**
-     * Splits a batch that the log has refused for its size, or for some of its streams.
-     *
-     * @return the request for the first half; empty if the log would refuse each message alone, too, or the appender is
-     *     aborted
-     */
-    private synchronized Optional<Pending> split(MessageBatch batch, RefusedException refused) {
-        boolean isTooLarge = refused.status() == TOO_LARGE && batch.messageCount() > 1;
-        boolean hasOtherStreams = refused.type().equals(TOO_MANY_STREAMS) && batch.hasSeveralStreams();
-        if (!isTooLarge && !hasOtherStreams || isAborted) {
-            return Optional.empty();
-        }
-        List<MessageBatch> parts = batch.split();
-        if (isTooLarge) {
-            int larger = Math.max(parts.get(0).bodyBytes(), parts.get(1).bodyBytes());
-            requestBytes = Math.min(requestBytes, larger);
-        }
-        unsent.addFirst(parts.get(1));
-        unsent.addFirst(parts.get(0));
-        return prepareNext();
-    }
-
-    /**
-     * Handles the end of the pending request: sends the next request first, and then completes the stages of this one.
-     */
-    private void finish(MessageBatch batch, Appended first, LogException failure) {
-        Optional<Pending> half = failure instanceof RefusedException refused ? split(batch, refused) : Optional.empty();
-        if (half.isPresent()) {
-            send(half.get());
-            return;
-        }
-        List<MessageBatch> finished = new ArrayList<>(List.of(batch));
+    /** Changes the state under the monitor. Then sends the next request if it is due, and completes the decided stages. */
+    private void proceed(Runnable change) {
         Optional<Pending> next;
-        Runnable completion;
+        Runnable afterwards;
         synchronized (this) {
-            if (failure != null && limits.endsAfterFailure()) {
-                closed = Reason.EARLIER_APPEND;
+            change.run();
+            if (abortedBecause != null && pending == null) {
+                failUnsent(new UnavailableException(Reason.CLOSED, "Not sent: " + abortedBecause, null));
             }
-            if (failure != null && (limits.endsAfterFailure() || !(failure instanceof RefusedException))) {
-                finished.addAll(unsent);
-                unsent.clear();
-            }
-            if (failure == null && batch.hasGeneratedKey()) {
-                end = OptionalLong.of(first.offset() + batch.messageCount());
-                committedEnd = batch.waitsForMajority() ? end : committedEnd;
-            }
+            expected = closed == null ? expected : 0;
             next = prepareNext();
-            boolean isLast = closed != null && next.isEmpty();
-            completion = completions.enqueue(() -> {
-                setResults(finished, first, failure);
-                publish(finished);
-                if (isLast) {
-                    callbacks.enqueue(() -> terminated.complete(null));
-                }
-            });
+            permits.admitWaiting();
+            afterwards = afterCompletions();
         }
         try {
             next.ifPresent(this::send);
         } finally {
-            completion.run();
+            completions.publish(afterwards);
         }
     }
 
-    /**
-     * @param finished the batch of the finished request, and the batches that the client does not send after its
-     *     failure
-     */
-    private static void setResults(List<MessageBatch> finished, Appended first, LogException failure) {
-        if (failure == null) {
-            finished.get(0).succeed(first);
-            return;
+    /** Returns what is left to do once the stages that are decided now are complete. */
+    private Runnable afterCompletions() {
+        if (expected > 0) {
+            long round = rounds;
+            return () -> {
+                if (isGathering(round)) {
+                    nodes.time().after(GATHER_MS, () -> stopGathering(round));
+                }
+            };
         }
-        finished.get(0).fail(failure);
-        finished.stream()
-                .skip(1)
-                .forEach(batch -> batch.fail(new UnavailableException(
-                        Reason.EARLIER_APPEND, "Not sent, because an earlier append failed: " + failure, failure)));
+        boolean isLast = closed != null && pending == null;
+        return isLast ? () -> completions.callbacks().enqueue(() -> terminated.complete(null)) : () -> {};
     }
 
-    private void publish(List<MessageBatch> finished) {
-        finished.forEach(batch -> callbacks.enqueue(() -> {
-            releasePermits(batch);
-            batch.publish();
-        }));
+    private synchronized boolean isGathering(long round) {
+        return expected > 0 && rounds == round;
     }
 
-    private void releasePermits(MessageBatch batch) {
-        List<Stage<Void>> ready;
+    private void stopGathering(long round) {
+        Optional<Pending> next;
         synchronized (this) {
-            ready = permits.release(batch.messageCount(), batch.messageBytes());
+            expected = rounds == round ? 0 : expected;
+            next = prepareNext();
         }
-        ready.forEach(stage -> {
-            stage.setResult(null, null);
-            callbacks.enqueue(stage::publish);
-        });
+        next.ifPresent(this::send);
+    }
+
+    /** Makes the next batches the pending request, if one is due. The caller holds the monitor, and sends the request afterwards. */
+    private Optional<Pending> prepareNext() {
+        if (pending != null || expected > 0 || unsent.size() == 0) {
+            return Optional.empty();
+        }
+        long nowMs = nodes.time().nowMs();
+        List<MessageBatch> batches = unsent.take(nowMs);
+        batches.forEach(batch -> batch.seal(keys, batch.waitsForMajority() ? committedEnd : end));
+        // Shorter than the time-out of a node, which answers in time that acknowledgements are missing. So the
+        // client can distinguish a waiting node from a silent one.
+        long waitMs = nodes.answerTimeoutMs() * 3 / 4;
+        MessageBatch first = batches.get(0);
+        SharedRequest shared = batches.size() == 1 ? null : new SharedRequest(batches, waitMs);
+        Call call = shared == null
+                ? new Call(nodes, first.toRequest(waitMs), first.deadlineMs())
+                : new Call(nodes, shared, first.deadlineMs());
+        pending = new Pending(batches, shared, call, nowMs);
+        return Optional.of(pending);
+    }
+
+    private void send(Pending request) {
+        CompletableFuture<Reply> reply;
+        try {
+            reply = request.call().send();
+        } catch (RuntimeException | Error e) { // for example out of memory
+            reply = CompletableFuture.failedFuture(e);
+        }
+        reply.thenApply(answer -> request.shared() == null
+                        ? List.of(new AppendOutcome(ReplyJson.appended(ReplyJson.object(answer.body())), null))
+                        : request.shared().outcomes())
+                .whenComplete((outcomes, failure) -> proceed(() -> finish(
+                        request,
+                        failure == null
+                                ? outcomes
+                                : failed(request, request.call().exception(failure)))));
+    }
+
+    /** Returns the outcomes of a request that has failed as a whole; none if the client can send its lines in other requests. */
+    private List<AppendOutcome> failed(Pending request, LogException failure) {
+        if (request.shared() != null && refusal(failure).isPresent()) {
+            if (failure instanceof OutcomeUnknownException) {
+                request.batches().forEach(MessageBatch::markMayBeStored);
+            }
+            unsent.refusedTogether(
+                    request.batches(),
+                    refusal(failure).orElseThrow(),
+                    nodes.time().nowMs());
+            return List.of();
+        }
+        return Collections.nCopies(request.batches().size(), new AppendOutcome(null, failure));
+    }
+
+    /** Returns the refusal of the last attempt, if that has caused the failure. */
+    private static Optional<RefusedException> refusal(LogException failure) {
+        Throwable last = failure instanceof OutcomeUnknownException ? failure.getCause() : failure;
+        return last instanceof RefusedException refused ? Optional.of(refused) : Optional.empty();
+    }
+
+    /** Ends the pending request. @param outcomes of its first batches; the client sends the other ones again */
+    private void finish(Pending request, List<AppendOutcome> outcomes) {
+        List<MessageBatch> batches = request.batches();
+        pending = null;
+        rounds++;
+        unsent.putBack(batches.subList(outcomes.size(), batches.size()));
+        LogException stop = null;
+        int woken = 0;
+        long bytes = 0;
+        for (int i = 0; i < outcomes.size(); i++) {
+            MessageBatch batch = batches.get(i);
+            Appended first = outcomes.get(i).first();
+            LogException failure = first == null ? batch.explain(outcomes.get(i).failure()) : null;
+            if (i == batches.size() - 1
+                    && failure instanceof RefusedException refused
+                    && unsent.putBackHalves(batch, refused)) {
+                break;
+            }
+            if (failure == null) {
+                stored(batch, first);
+            } else if (stop == null && stopsLaterAppends(failure)) {
+                stop = failure;
+            }
+            woken += batch.awaitedCount();
+            bytes += batch.messageBytes();
+            decide(batch, new AppendOutcome(first, failure));
+        }
+        expected = woken > 1 ? woken : 0;
+        if (stop == null) {
+            pace.answered(outcomes.size(), bytes, nodes.time().nowMs() - request.startedMs());
+        } else if (abortedBecause == null) {
+            closed = limits.endsAfterFailure() ? Reason.EARLIER_APPEND : closed;
+            failUnsent(new UnavailableException(
+                    Reason.EARLIER_APPEND, "Not sent, because an earlier append failed: " + stop, stop));
+        }
+    }
+
+    /** No message may overtake one that can still be stored. An append whose condition has failed is stored already, or never. */
+    private boolean stopsLaterAppends(LogException failure) {
+        return limits.endsAfterFailure()
+                || !(failure instanceof RefusedException)
+                        && refusal(failure)
+                                .filter(refused -> refused.type().equals("end-moved"))
+                                .isEmpty();
+    }
+
+    private void stored(MessageBatch batch, Appended first) {
+        unsent.stored(batch);
+        long reached = first.offset() + batch.entryCount();
+        end = advance(end, reached, batch.hasGeneratedKey());
+        committedEnd =
+                batch.waitsForMajority() ? advance(committedEnd, reached, batch.hasGeneratedKey()) : committedEnd;
+    }
+
+    /** @param isRecent false if the log may have reached the offset long ago */
+    private static OptionalLong advance(OptionalLong known, long reached, boolean isRecent) {
+        return isRecent || known.isPresent() && known.getAsLong() < reached ? OptionalLong.of(reached) : known;
+    }
+
+    private void failUnsent(UnavailableException failure) {
+        unsent.removeAll().forEach(batch -> decide(batch, new AppendOutcome(null, batch.explain(failure))));
+    }
+
+    private void decide(MessageBatch batch, AppendOutcome outcome) {
+        permits.release(batch.messageCount(), batch.messageBytes());
+        batch.decide(outcome, completions);
     }
 }

@@ -83,6 +83,10 @@ public final class AtomicAppend {
         return new AtomicAppend(messages, all);
     }
 
+    int messageCount() {
+        return messages.values().stream().mapToInt(List::size).sum();
+    }
+
     /** Returns the ids of the logs that the conditions come from; empty for a condition that names no log. */
     Stream<String> logIds() {
         return expected.values().stream().map(Bookmark::logId);

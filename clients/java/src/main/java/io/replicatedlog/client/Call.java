@@ -4,10 +4,10 @@ import io.replicatedlog.client.UnavailableException.Reason;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * One request with its retries: sent to one node after another until an answer is final or the time-out expires. All
@@ -18,8 +18,22 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class Call {
 
+    /** The size from which a request may need long to leave the buffers of the network, where the client cannot see it move. */
+    private static final int LARGE_BYTES = 64 * 1024;
+
+    /** The most times that the client doubles its patience for a large request. */
+    private static final int MAX_DOUBLINGS = 3;
+
     private final Nodes nodes;
+
+    /** {@code null} for a shared request. */
     private final NodeRequest request;
+
+    /** {@code null} for any other request. */
+    private final SharedRequest shared;
+
+    private final boolean isAppend;
+    private final OptionalLong since;
     private final long startedMs;
     private final long deadlineMs;
     private final CompletableFuture<Reply> result = new CompletableFuture<>();
@@ -35,6 +49,9 @@ final class Call {
 
     private final TokenGracePeriod token;
 
+    /** The number of attempts that ended in silence. */
+    private volatile int silences;
+
     /** The failure of the latest attempt; {@code null} before the first failure. */
     private String lastFailure;
 
@@ -46,8 +63,20 @@ final class Call {
 
     /** @param deadlineMs the end of the time-out, on the clock of the nodes' {@link Time} */
     Call(Nodes nodes, NodeRequest request, long deadlineMs) {
+        this(nodes, request, null, deadlineMs);
+    }
+
+    /** Creates a call that ends once the first line has an outcome. */
+    Call(Nodes nodes, SharedRequest shared, long deadlineMs) {
+        this(nodes, null, shared, deadlineMs);
+    }
+
+    private Call(Nodes nodes, NodeRequest request, SharedRequest shared, long deadlineMs) {
         this.nodes = nodes;
         this.request = request;
+        this.shared = shared;
+        this.isAppend = shared != null || request.isAppend();
+        this.since = shared != null ? OptionalLong.empty() : request.since();
         this.startedMs = nodes.time().nowMs();
         this.deadlineMs = deadlineMs;
         this.token = new TokenGracePeriod(nodes.hasToken());
@@ -69,7 +98,7 @@ final class Call {
             isOver = true;
             String message = lastFailures().map(last -> why + "; " + last).orElse(why);
             failure = mayBeStored
-                    ? new OutcomeUnknownException(message, request.since(), null)
+                    ? new OutcomeUnknownException(message, since, null)
                     : new UnavailableException(reason, message, null);
         }
         result.completeExceptionally(failure);
@@ -86,8 +115,8 @@ final class Call {
             return known;
         }
         String message = "Invalid answer: " + cause;
-        return request.isAppend()
-                ? new OutcomeUnknownException(message, request.since(), cause)
+        return isAppend
+                ? new OutcomeUnknownException(message, since, cause)
                 : new UnavailableException(Reason.NODES, message, cause);
     }
 
@@ -120,24 +149,19 @@ final class Call {
                 return;
             }
             mayHaveBeenStored = mayBeStored;
-            mayBeStored = request.isAppend();
+            mayBeStored = isAppend;
         }
-        AtomicLong progressMs = new AtomicLong(nowMs);
-        CompletableFuture<Reply> sent = nodes.transport()
-                .send(
-                        next.node(),
-                        variant(next.mayForward(), mayHaveBeenStored),
-                        () -> progressMs.set(nodes.time().nowMs()));
+        NodeRequest variant = variant(next.mayForward(), mayHaveBeenStored);
+        int doublings = variant.length() < LARGE_BYTES ? 0 : Math.min(silences, MAX_DOUBLINGS);
+        CompletableFuture<Reply> sent = nodes.send(next.node(), variant, nodes.answerTimeoutMs() << doublings);
         attempt = sent;
         if (result.isDone()) {
             sent.cancel(true); // aborted meanwhile
         }
-        Runnable cancelTimeout = cancelIfSilent(sent, progressMs);
         sent.whenComplete((reply, failure) -> {
-            cancelTimeout.run();
             long tookMs = nodes.time().nowMs() - nowMs;
             if (failure == null) {
-                handleReply(next.node(), reply, tookMs, mayHaveBeenStored);
+                handleReply(next, reply, tookMs, mayHaveBeenStored);
             } else {
                 handleFailure(next.node(), failure, tookMs, mayHaveBeenStored);
             }
@@ -145,31 +169,22 @@ final class Call {
     }
 
     private NodeRequest variant(boolean mayForward, boolean isRepeated) {
+        if (shared != null) {
+            return shared.attempt(isRepeated);
+        }
         NodeRequest variant = isRepeated ? request.asRepeated() : request;
-        return variant.isAppend() && !mayForward ? variant.withRedirect() : variant;
+        return asksForRedirect(mayForward) ? variant.withRedirect() : variant;
     }
 
-    /**
-     * Cancels an attempt when the node has sent nothing for the time-out of one node. A large answer may take longer,
-     * as long as parts of the answer keep arriving.
-     *
-     * @return cancels the time-out
-     */
-    private Runnable cancelIfSilent(CompletableFuture<Reply> sent, AtomicLong progressMs) {
-        long silentMs = nodes.time().nowMs() - progressMs.get();
-        return nodes.time().after(nodes.answerTimeoutMs() - silentMs, () -> {
-            if (nodes.time().nowMs() - progressMs.get() >= nodes.answerTimeoutMs()) {
-                sent.cancel(true);
-            } else if (!sent.isDone()) {
-                cancelIfSilent(sent, progressMs);
-            }
-        });
+    private boolean asksForRedirect(boolean mayForward) {
+        return isAppend && shared == null && !mayForward;
     }
 
     private void handleFailure(int node, Throwable thrown, long tookMs, boolean mayHaveBeenStored) {
         Throwable failure = unwrap(thrown);
         String why =
                 failure instanceof CancellationException ? "no answer within " + tookMs + " ms" : failure.toString();
+        silences += failure instanceof CancellationException ? 1 : 0;
         nodes.route().failed(node, nodes.time().nowMs(), 0, tookMs);
         retry(node, false, why, mayHaveBeenStored || isSent(failure));
     }
@@ -182,33 +197,54 @@ final class Call {
         return !(failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException);
     }
 
-    private void handleReply(int node, Reply reply, long tookMs, boolean mayHaveBeenStored) {
-        Route route = nodes.route();
+    private void handleReply(Route.Next target, Reply reply, long tookMs, boolean mayHaveBeenStored) {
+        int node = target.node();
         long nowMs = nodes.time().nowMs();
-        switch (reply.status()) {
-            case 200 -> {
-                route.succeeded(node);
-                end();
-                result.complete(reply);
+        if (reply.status() == 200) {
+            handleSuccess(node, reply, tookMs, mayHaveBeenStored);
+        } else if (reply.status() == 307
+                && asksForRedirect(target.mayForward())) { // any other redirect comes from a proxy
+            nodes.route().redirected(node, nowMs);
+            retry(node, true, "not the primary", mayHaveBeenStored);
+        } else if (reply.status() == 404 && shared != null) {
+            refuse(ReplyJson.problem(reply), mayHaveBeenStored);
+        } else {
+            ProblemDocument problem = ReplyJson.problem(reply);
+            boolean isUnknown = mayHaveBeenStored || !problem.isNothingAppended();
+            if (token.isFinal(reply, nowMs)) {
+                refuse(problem, isUnknown);
+            } else {
+                retryAfter(node, reply, tookMs, isUnknown);
             }
-            case 202 -> {
-                route.succeeded(node);
-                retry(node, true, "stored, but not on enough nodes yet: " + reply.body(), true);
-            }
-            case 307 -> {
-                route.redirected(node, nowMs);
-                retry(node, true, "not the primary", mayHaveBeenStored);
-            }
-            default -> {
-                ProblemDocument problem = ReplyJson.problem(reply);
-                boolean isUnknown = mayHaveBeenStored || !problem.isNothingAppended();
-                if (token.isFinal(reply, nowMs)) {
-                    refuse(problem, isUnknown);
-                } else {
-                    route.failed(node, nowMs, reply.retryAfterMs(), tookMs);
-                    retry(node, true, problem.toString(), isUnknown);
-                }
-            }
+        }
+    }
+
+    private void handleSuccess(int node, Reply reply, long tookMs, boolean mayHaveBeenStored) {
+        Optional<Reply> openLine;
+        try {
+            openLine = shared == null ? Optional.empty() : shared.read(reply);
+        } catch (RuntimeException e) {
+            end();
+            result.completeExceptionally(exception(e));
+            return;
+        }
+        if (openLine.isPresent()) {
+            retryAfter(
+                    node, openLine.get(), tookMs, mayHaveBeenStored); // each line has recorded whether it may be stored
+        } else {
+            nodes.route().succeeded(node);
+            end();
+            result.complete(reply);
+        }
+    }
+
+    private void retryAfter(int node, Reply reply, long tookMs, boolean isUnknown) {
+        if (reply.status() == 202) {
+            nodes.route().succeeded(node);
+            retry(node, true, "stored, but not on enough nodes yet: " + reply.body(), isUnknown);
+        } else {
+            nodes.route().failed(node, nodes.time().nowMs(), reply.retryAfterMs(), tookMs);
+            retry(node, true, ReplyJson.problem(reply).toString(), isUnknown);
         }
     }
 
@@ -216,14 +252,7 @@ final class Call {
     private void refuse(ProblemDocument problem, boolean isUnknown) {
         end();
         RefusedException refused = RefusedException.of(problem);
-        result.completeExceptionally(
-                isUnknown && request.isAppend()
-                        ? new OutcomeUnknownException(
-                                "An earlier attempt may have stored the message; the last attempt was refused: "
-                                        + refused.getMessage(),
-                                request.since(),
-                                refused)
-                        : refused);
+        result.completeExceptionally(isUnknown && isAppend ? OutcomeUnknownException.despite(refused, since) : refused);
     }
 
     private synchronized void end() {
@@ -234,7 +263,7 @@ final class Call {
         synchronized (this) {
             lastFailure = nodes.names().get(node) + ": " + why;
             lastAnswer = isAnswer ? lastFailure : lastAnswer;
-            mayBeStored = isUnknown && request.isAppend();
+            mayBeStored = isUnknown && isAppend;
         }
         startAttempt();
     }

@@ -9,8 +9,8 @@ import java.util.logging.Logger;
 
 /**
  * Runs callbacks of the application on the application's executor, one task after another. A task may block. A task
- * that throws does not affect the next one. While a task waits for an answer of this client, another thread runs the
- * tasks behind it.
+ * that throws or interrupts its thread does not affect the next one. While a task waits for a {@link Stage}, another
+ * thread runs the tasks behind it.
  *
  * <p>Thread-safe: guarded by its own monitor, which is free while a task runs.
  */
@@ -54,14 +54,29 @@ final class Callbacks implements Executor {
 
     /** Runs a task after all waiting tasks. */
     void enqueue(Runnable task) {
+        add(task);
+        start();
+    }
+
+    /** Queues a task without calling the executor, so the caller may hold a lock. {@link #start} must follow. */
+    synchronized void add(Runnable task) {
+        tasks.add(task);
+    }
+
+    /** Lets the executor run the waiting tasks, if there are any. */
+    void start() {
         synchronized (this) {
-            tasks.add(task);
-            if (isRunning) {
+            if (isRunning || tasks.isEmpty()) {
                 return;
             }
             isRunning = true;
         }
         startRunner();
+    }
+
+    /** Returns the number of tasks that have not started. */
+    synchronized int waiting() {
+        return tasks.size();
     }
 
     /**
@@ -120,11 +135,18 @@ final class Callbacks implements Executor {
         startRunner();
     }
 
-    private static void run(Runnable task) {
+    /** Runs code of the application, with an interrupt flag of its own. */
+    static void run(Runnable task) {
+        boolean wasInterrupted = Thread.interrupted();
         try {
             task.run();
         } catch (Throwable e) {
             LOG.log(WARNING, "A callback of the application failed", e);
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        } else {
+            Thread.interrupted();
         }
     }
 }

@@ -12,6 +12,11 @@ interface Delivered {
     /** Starts a connection. @return the offset of the first entry to request from the node */
     long startConnection();
 
+    /** Returns whether the started connection must read the whole log, although the subscriber follows a stream. */
+    default boolean asksWholeLog() {
+        return false;
+    }
+
     /** Returns whether the client must replace the connection by another one to the same node. */
     boolean mustReconnect();
 

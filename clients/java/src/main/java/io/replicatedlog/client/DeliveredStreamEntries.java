@@ -9,6 +9,9 @@ import java.util.List;
  * delivered entry: a node that does not send this entry first has another log. A stream has only committed entries,
  * which no fail-over removes; therefore the subscription then fails with a {@link LogReplacedException}.
  *
+ * <p>Offset 0 is an exception. From there a node reports no trim for a stream that has lost all its entries. So if the entry at 0 is
+ * missing, the next connection asks the whole log whether that offset was trimmed.
+ *
  * <p>Not thread-safe.
  */
 final class DeliveredStreamEntries implements Delivered {
@@ -24,6 +27,8 @@ final class DeliveredStreamEntries implements Delivered {
 
     /** Set until the connection has shown that its log has the last delivered entry. */
     private boolean isComparing;
+
+    private boolean asksWholeLog;
 
     private boolean mustReconnect;
 
@@ -46,14 +51,26 @@ final class DeliveredStreamEntries implements Delivered {
     }
 
     @Override
+    public boolean asksWholeLog() {
+        return asksWholeLog;
+    }
+
+    @Override
     public boolean mustReconnect() {
         return mustReconnect;
     }
 
     @Override
     public List<LogEvent> receiveEntry(LogEvent.Entry entry) {
+        if (asksWholeLog) {
+            requireLast(entry.position().equals(last)); // a node that has not trimmed yet
+            returnToStream();
+            return List.of();
+        }
         if (isComparing) {
-            requireLast(entry.position().equals(last));
+            if (!entry.position().equals(last)) {
+                missLast();
+            }
             isComparing = false;
             return List.of();
         }
@@ -64,8 +81,25 @@ final class DeliveredStreamEntries implements Delivered {
 
     @Override
     public void receiveExamined(long offset) {
-        requireLast(!isComparing || offset < last.offset());
-        next = Math.max(next, offset + 1);
+        if (asksWholeLog) {
+            return;
+        }
+        if (isComparing && offset >= last.offset()) {
+            missLast();
+        } else {
+            next = Math.max(next, offset + 1);
+        }
+    }
+
+    private void missLast() {
+        requireLast(last.offset() == 0);
+        asksWholeLog = true;
+        mustReconnect = true;
+    }
+
+    private void returnToStream() {
+        asksWholeLog = false;
+        mustReconnect = true;
     }
 
     /** Starts again after the last delivered entry, because the log was replaced: the new log may have others there. */
@@ -73,7 +107,7 @@ final class DeliveredStreamEntries implements Delivered {
     public List<LogEvent> receiveCut(long end) {
         requireLast(end > last.offset());
         startAfterLast();
-        mustReconnect = true;
+        returnToStream();
         return List.of();
     }
 
@@ -86,6 +120,11 @@ final class DeliveredStreamEntries implements Delivered {
      */
     @Override
     public List<LogEvent> receiveTrimmed(long start) {
+        if (asksWholeLog) {
+            from = next;
+            returnToStream();
+            return List.of();
+        }
         boolean isBeyond = start > next;
         if (isBeyond && from < next) {
             from = next;

@@ -13,7 +13,7 @@ import java.util.concurrent.Flow;
  * <p>Not thread-safe: the owner calls all methods in steps of one {@link Serial}, and the listener runs in steps, too.
  * The methods of the {@link Flow.Subscriber} are for the {@link Transport}, which may call them on any thread.
  */
-final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
+final class EventConnection implements Connection, Flow.Subscriber<List<ByteBuffer>> {
 
     /** The time after which a node without new events sends a comment. */
     private static final long HEARTBEAT_MS = 5_000;
@@ -41,6 +41,16 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
          */
         void failed(String why, long silentMs);
 
+        /**
+         * The stream is silent.
+         *
+         * @param isEarly true if nothing has arrived but at its very start. A node sends more, so a proxy may hold the events back
+         */
+        void silent(long silentMs, boolean isEarly);
+
+        /** The next entries may not continue the last ones: a new connection has to compare them. */
+        void mustCompare();
+
         /** The request was not sent, because the application has supplied no usable token. */
         void lackedToken(String why);
     }
@@ -61,7 +71,9 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
     /** Set while the connection waits for the answer, or for a requested part of the body. */
     private boolean isReading = true;
 
+    private long openedMs;
     private long readingSinceMs;
+    private boolean hasReceived;
 
     /** Cancels the next check for silence. */
     private Runnable cancelCheck = () -> {};
@@ -76,25 +88,27 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
         this.listener = listener;
     }
 
-    int node() {
+    @Override
+    public int node() {
         return node;
     }
 
-    /** Returns whether the node has sent a stream of events. */
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return body != null;
     }
 
-    /** Sends the request for the stream, whose first part is read without a call of {@link #read}. */
-    void open(NodeRequest request) {
-        readingSinceMs = nodes.time().nowMs();
+    @Override
+    public void open(NodeRequest request) {
+        openedMs = nodes.time().nowMs();
+        readingSinceMs = openedMs;
         reply = nodes.transport().stream(node, request, sent -> logId = sent, this);
         reply.whenComplete((other, failure) -> step(() -> answered(other, failure)));
         scheduleCheck();
     }
 
-    /** Requests the next part of the stream, unless the connection already waits for one. */
-    void read() {
+    @Override
+    public void read() {
         if (!isReading) {
             isReading = true;
             readingSinceMs = nodes.time().nowMs();
@@ -102,7 +116,8 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
         }
     }
 
-    void close() {
+    @Override
+    public void close() {
         reply.cancel(true);
         cancelCheck.run();
         isClosed = true;
@@ -129,18 +144,18 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
         }
     }
 
+    /** A node sends the first part at once, and then at least its comments. */
+    private long silenceLimitMs() {
+        return hasReceived ? HEARTBEAT_MS + nodes.answerTimeoutMs() : Math.max(HEARTBEAT_MS, nodes.answerTimeoutMs());
+    }
+
     private void scheduleCheck() {
-        long limitMs = HEARTBEAT_MS + nodes.answerTimeoutMs();
-        cancelCheck = nodes.time()
-                .after(
-                        limitMs,
-                        () -> step(() -> {
-                            if (isReading && nodes.time().nowMs() - readingSinceMs >= limitMs) {
-                                listener.failed("silent for " + limitMs + " ms", limitMs);
-                            } else {
-                                scheduleCheck();
-                            }
-                        }));
+        long silentMs = isReading ? nodes.time().nowMs() - readingSinceMs : 0;
+        if (silentMs >= silenceLimitMs()) {
+            listener.silent(silentMs, readingSinceMs - openedMs < HEARTBEAT_MS / 2);
+        } else {
+            cancelCheck = nodes.time().after(silenceLimitMs() - silentMs, () -> step(this::scheduleCheck));
+        }
     }
 
     @Override
@@ -156,6 +171,7 @@ final class EventConnection implements Flow.Subscriber<List<ByteBuffer>> {
     public void onNext(List<ByteBuffer> part) {
         step(() -> {
             isReading = false;
+            hasReceived = true;
             List<EventParser.Event> events = new ArrayList<>();
             part.forEach(bytes -> events.addAll(parser.read(bytes)));
             listener.received(events);

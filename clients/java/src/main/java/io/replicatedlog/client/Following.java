@@ -15,7 +15,8 @@ import java.util.logging.Logger;
 /**
  * The subscription of one subscriber: reads the log as far as the subscriber requests, and delivers the events. If the
  * connection breaks or the node falls silent, the subscription connects to another node and continues after the last
- * delivered entry.
+ * delivered entry. If a node answers reads while its stream is silent, a proxy holds the events back; the subscription then
+ * uses a {@link PageConnection} for good.
  *
  * <p>Thread-safe: all state changes run in steps, one after another. The subscriber runs on its own executor, where it
  * may block. Meanwhile the subscription reads a limited number of further events. A step may run after the call that
@@ -55,7 +56,13 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private boolean isDelivering;
 
     /** The current connection; {@code null} for none. */
-    private EventConnection connection;
+    private Connection connection;
+
+    /** Set once the current connection has brought an event for the subscriber. */
+    private boolean hasNewEvents;
+
+    /** Set once streams are known not to arrive. */
+    private boolean readsPages;
 
     /** Cancels the wait before the next connection; {@code null} if there is no wait. */
     private Runnable cancelBackOff;
@@ -150,6 +157,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
             cancel();
             LOG.log(WARNING, "A subscriber threw an exception; its subscription is cancelled", e);
         }
+        Thread.interrupted(); // the next signal has a flag of its own
     }
 
     /** Delivers the next events, and reads further ones, as far as the demand and the limits allow. */
@@ -193,8 +201,10 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private void connect() {
         Route.Next next = nodes.route().next(nodes.time().nowMs());
         if (next.waitMs() == 0) {
-            connection = new EventConnection(nodes, next.node(), steps, this);
-            connection.open(source.startConnection());
+            open(
+                    readsPages
+                            ? new PageConnection(nodes, next.node(), steps, this)
+                            : new EventConnection(nodes, next.node(), steps, this));
         } else if (cancelBackOff == null) {
             cancelBackOff = nodes.time()
                     .after(
@@ -206,6 +216,12 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
         }
     }
 
+    private void open(Connection next) {
+        connection = next;
+        hasNewEvents = false;
+        connection.open(source.startConnection());
+    }
+
     private void disconnect() {
         if (connection != null) {
             connection.close();
@@ -215,6 +231,12 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     @Override
     public void opened(String logId) {
+        if (connection instanceof PageConnection && !readsPages) {
+            readsPages = true;
+            LOG.warning(nodes.names().get(connection.node())
+                    + " answers reads, but its server-sent events do not arrive; following"
+                    + " with waiting reads instead. If a proxy is in between, turn its response buffering off");
+        }
         source.opened(logId);
         token.accepted();
         withoutTokenSinceMs = null;
@@ -237,6 +259,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
             List<E> next = source.receive(event);
             if (!next.isEmpty()) {
                 nodes.route().succeeded(node); // only new events count: a stream without any is no success
+                hasNewEvents = true;
             }
             events.addAll(next);
             characters += charactersOf(next);
@@ -270,6 +293,23 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     public void failed(String why, long silentMs) {
         withoutTokenSinceMs = null;
         reconnect(why, 0, silentMs);
+    }
+
+    @Override
+    public void silent(long silentMs, boolean isEarly) {
+        if (isEarly && !hasNewEvents) {
+            int node = connection.node();
+            disconnect();
+            open(new PageConnection(nodes, node, steps, this));
+        } else {
+            failed("silent for " + silentMs + " ms", silentMs);
+        }
+    }
+
+    @Override
+    public void mustCompare() {
+        disconnect();
+        proceed();
     }
 
     @Override

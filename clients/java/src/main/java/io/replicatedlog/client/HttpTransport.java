@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodySubscriber;
@@ -25,31 +25,39 @@ final class HttpTransport implements Transport {
     private static final String EVENTS = "text/event-stream";
     private static final String LOG_ID = "Log-Id";
 
-    private final HttpClient http;
+    private final ClosableHttpClient client;
     private final List<String> nodes;
     private final Supplier<String> token;
+    private volatile boolean isClosed;
 
     /**
      * @param nodes the URLs of the nodes, without a slash at the end
      * @param token supplies the bearer token for each request; {@code null} for no token
      */
-    HttpTransport(HttpClient http, List<String> nodes, Supplier<String> token) {
-        this.http = http;
+    HttpTransport(ClosableHttpClient client, List<String> nodes, Supplier<String> token) {
+        this.client = client;
         this.nodes = nodes;
         this.token = token;
     }
 
+    /** Ends all connections. Later requests fail. */
+    void close() {
+        isClosed = true;
+        client.close();
+    }
+
     @Override
     public CompletableFuture<Reply> send(int node, NodeRequest request, Runnable progress) {
-        Exchange exchange = new Exchange();
-        exchange.send(node, request, "application/json", info -> new ProgressReporter<>(exchange.text(info), progress));
+        Exchange exchange = new Exchange(progress);
+        String accepted = "".equals(request.key()) ? NodeRequest.LINES : "application/json";
+        exchange.send(node, request, accepted, info -> new ProgressReporter<>(exchange.text(info), progress));
         return exchange;
     }
 
     @Override
     public CompletableFuture<Reply> stream(
             int node, NodeRequest request, Consumer<String> logId, Flow.Subscriber<List<ByteBuffer>> events) {
-        Exchange exchange = new Exchange();
+        Exchange exchange = new Exchange(() -> {});
         exchange.send(node, request, EVENTS, info -> {
             logId.accept(logId(info));
             return isStream(info)
@@ -70,6 +78,41 @@ final class HttpTransport implements Transport {
     private static boolean isStream(ResponseInfo info) {
         return info.statusCode() == 200
                 && info.headers().firstValue("Content-Type").orElse("").startsWith(EVENTS);
+    }
+
+    /** Reports each part of a body that the connection takes. It takes the next part when it has written the last one. */
+    private record Upload(BodyPublisher body, Runnable progress) implements BodyPublisher {
+
+        @Override
+        public long contentLength() {
+            return body.contentLength();
+        }
+
+        @Override
+        public void subscribe(Flow.Subscriber<? super ByteBuffer> connection) {
+            body.subscribe(new Flow.Subscriber<ByteBuffer>() {
+                @Override
+                public void onSubscribe(Flow.Subscription subscription) {
+                    connection.onSubscribe(subscription);
+                }
+
+                @Override
+                public void onNext(ByteBuffer part) {
+                    progress.run();
+                    connection.onNext(part);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    connection.onError(failure);
+                }
+
+                @Override
+                public void onComplete() {
+                    connection.onComplete();
+                }
+            });
+        }
     }
 
     /** Reports each received part of a body. */
@@ -104,7 +147,8 @@ final class HttpTransport implements Transport {
 
     /**
      * A request and its answer. The thread that has read the answer completes this future. The JDK completes its own
-     * future on the common pool, where a task of any other code in the process may block.
+     * future on the common pool, where a task of any other code in the process may block. With two processors it even starts a
+     * thread for that. So this class completes that future first.
      */
     private final class Exchange extends CompletableFuture<Reply> {
 
@@ -114,11 +158,21 @@ final class HttpTransport implements Transport {
         /** Set before the request is sent. */
         private volatile BearerToken bearer;
 
+        private final Runnable progress;
+
+        private Exchange(Runnable progress) {
+            this.progress = progress;
+        }
+
         private void send(int node, NodeRequest request, String accepted, BodyHandler<Void> body) {
+            if (isClosed) {
+                completeExceptionally(new ConnectException(LogClient.CLOSED));
+                return;
+            }
             HttpRequest httpRequest;
             try {
                 bearer = BearerToken.from(token);
-                httpRequest = httpRequest(node, request, accepted, bearer);
+                httpRequest = httpRequest(node, request, accepted, bearer, progress);
             } catch (BearerToken.UnusableException e) {
                 completeExceptionally(e);
                 return;
@@ -130,7 +184,7 @@ final class HttpTransport implements Transport {
             }
             CompletableFuture<?> http;
             try {
-                http = HttpTransport.this.http.sendAsync(httpRequest, body);
+                http = client.http().sendAsync(httpRequest, body);
             } catch (RuntimeException | Error e) { // the system may have no free thread
                 completeExceptionally(e);
                 return;
@@ -156,6 +210,9 @@ final class HttpTransport implements Transport {
                     .filter(value -> value.matches("[0-9]{1,6}"))
                     .map(Long::parseLong)
                     .orElse(0L);
+            if (sent != this) {
+                sent.complete(null);
+            }
             complete(new Reply(
                     info.statusCode(),
                     1_000 * retryAfterS,
@@ -174,13 +231,16 @@ final class HttpTransport implements Transport {
         }
     }
 
-    private HttpRequest httpRequest(int node, NodeRequest request, String accepted, BearerToken bearer) {
+    private HttpRequest httpRequest(
+            int node, NodeRequest request, String accepted, BearerToken bearer, Runnable progress) {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(nodes.get(node) + request.path()))
                 .header("Accept", accepted);
         if (request.isAppend()) {
             builder.header("Content-Type", request.type())
-                    .header("Idempotency-Key", request.key())
-                    .POST(BodyPublishers.ofByteArray(request.body(), 0, request.length()));
+                    .POST(new Upload(BodyPublishers.ofByteArray(request.body(), 0, request.length()), progress));
+            if (!request.key().isEmpty()) {
+                builder.header("Idempotency-Key", request.key());
+            }
             request.expectedEnd().ifPresent(end -> builder.header("If-Match", "\"" + end + "\""));
             if (request.isRepeated()) {
                 request.since().ifPresent(end -> builder.header("Idempotency-Since", Long.toString(end)));

@@ -21,6 +21,11 @@ import java.util.function.Consumer;
  * the client, one after another, in the order of the log. A callback may block, and may wait for other stages of the
  * client.
  *
+ * <p>The stage that a method returns never waits for a callback or for the executor, so any way to wait for it ends. Futures
+ * that the application builds on such a stage, for example with {@code allOf}, complete on a thread of the client. The result
+ * of a callback does need the executor: another callback can wait for that result only with its {@code join} or {@code get}, and
+ * only if the executor has a further thread.
+ *
  * <p><b>Failures.</b> Stages complete exceptionally with a {@link LogException}.
  *
  * <p>Create one client per application, and share it:
@@ -36,7 +41,7 @@ public class LogClient implements AutoCloseable {
     /** Why appends and reads fail after {@link #close}. */
     static final String CLOSED = "The client was closed";
 
-    private static final String ENTRIES = "/api/v1/entries";
+    static final String ENTRIES = "/api/v1/entries";
 
     private static final AppendOptions OPTIONS = new AppendOptions();
 
@@ -233,8 +238,10 @@ public class LogClient implements AutoCloseable {
      * }
      * }</pre>
      *
-     * @return already complete if the client is below its limit; otherwise completes as soon as the client accepts
-     *     another append
+     * <p>The stage also waits while the pending appends would need more than a quarter of the
+     * {@linkplain LogClientBuilder#timeout time-out} at the current speed of the log, and while the limit's number of callbacks wait.
+     *
+     * @return already complete if the client is below its limits; otherwise completes as soon as it is
      */
     public CompletionStage<Void> ready() {
         return writer.ready();

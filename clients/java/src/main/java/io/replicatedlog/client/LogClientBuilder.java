@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -70,9 +71,8 @@ public final class LogClientBuilder {
     }
 
     /**
-     * Sets how long a node may be silent before the client sends the request to another node. Default: 5 s. A slow
-     * network has to transfer a whole request within this time. An answer may take longer, as long as parts of the
-     * answer keep arriving.
+     * Sets how long a node may be silent before the client sends the request to another node. Default: 5 s. A request
+     * or an answer may take longer, as long as its parts keep moving.
      */
     public LogClientBuilder answerTimeout(Duration limit) {
         answerTimeout = limit;
@@ -119,6 +119,8 @@ public final class LogClientBuilder {
      * Makes the client reject all appends after the first failed append. The log then never has a message without all
      * messages that this client appended before that message. To continue, read the log up to its end, and build
      * another client.
+     *
+     * <p>Each append with a key or a condition then takes a request of its own, which is slower.
      */
     public LogClientBuilder endAfterFailure() {
         endsAfterFailure = true;
@@ -140,21 +142,28 @@ public final class LogClientBuilder {
         if (sslContext != null) {
             http.sslContext(sslContext);
         }
-        Transport transport = new HttpTransport(http.build(), nodes, token);
+        HttpTransport transport = new HttpTransport(ClosableHttpClient.build(http), nodes, token);
         SystemTime time = new SystemTime(own);
         Executor application = executor != null ? executor : own; // not a field: the builder may be used again
-        Supplier<Callbacks> callbacks = () -> new Callbacks(application, own);
+        Supplier<Completions> completions = () -> new Completions(new Callbacks(application, own), own, time);
         Appender.Limits limits = new Appender.Limits(
                 maxRequestMessages, maxRequestBytes, maxMessages, maxBytes, timeout.toMillis(), endsAfterFailure);
-        Appender appender =
-                new Appender(nodes(transport, time), () -> UUID.randomUUID().toString(), limits, callbacks.get());
+        Appender appender = new Appender(nodes(transport, time), keys(), limits, completions.get());
         return new LogClient(
                 new LogWriter(appender, maxMessageBytes, closeTimeout.toMillis()),
-                new LogReader(nodes(transport, time), callbacks, timeout.toMillis()),
+                new LogReader(nodes(transport, time), completions, timeout.toMillis()),
                 () -> {
+                    transport.close();
                     time.close();
                     own.close();
                 });
+    }
+
+    /** Returns a generator of keys that counts on from a random UUID. */
+    private static Supplier<String> keys() {
+        UUID first = UUID.randomUUID();
+        AtomicLong next = new AtomicLong(first.getLeastSignificantBits());
+        return () -> new UUID(first.getMostSignificantBits(), next.getAndIncrement()).toString();
     }
 
     private Nodes nodes(Transport transport, Time time) {

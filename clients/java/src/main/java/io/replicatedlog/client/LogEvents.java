@@ -12,7 +12,8 @@ record LogEvents(String path, Delivered delivered, Level level) implements Event
 
     @Override
     public NodeRequest startConnection() {
-        return NodeRequest.read(path + "?from=" + delivered.startConnection() + "&level=" + level.parameter());
+        String query = "?from=" + delivered.startConnection() + "&level=" + level.parameter();
+        return NodeRequest.read((delivered.asksWholeLog() ? LogClient.ENTRIES : path) + query);
     }
 
     @Override

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 final class LogReader {
 
     private final Nodes nodes;
-    private final Supplier<Callbacks> callbacks;
+    private final Supplier<Completions> completions;
     private final long timeoutMs;
 
     /** Cancels the pending reads and the open subscriptions; one task for each. */
@@ -25,12 +25,12 @@ final class LogReader {
 
     /**
      * @param nodes the nodes for reads. Appends have their own route, which leads to the primary
-     * @param callbacks creates an independent queue of callbacks for each read and each subscriber
+     * @param completions creates an independent queue of callbacks for each read and each subscriber
      * @param timeoutMs the time limit of a read, and of a subscription without a usable token
      */
-    LogReader(Nodes nodes, Supplier<Callbacks> callbacks, long timeoutMs) {
+    LogReader(Nodes nodes, Supplier<Completions> completions, long timeoutMs) {
         this.nodes = nodes;
-        this.callbacks = callbacks;
+        this.completions = completions;
         this.timeoutMs = timeoutMs;
     }
 
@@ -50,11 +50,11 @@ final class LogReader {
 
     /** Returns the result of one or several calls of {@link #fetch} as a stage for the application. */
     <T> CompletionStage<T> stage(CompletableFuture<T> fetched) {
-        Callbacks dependents = callbacks.get();
-        Stage<T> stage = new Stage<>(dependents);
+        Completions own = completions.get();
+        CallStage<T> stage = new CallStage<>(own);
         fetched.whenComplete((value, failure) -> {
-            stage.setResult(value, Call.unwrap(failure));
-            dependents.enqueue(stage::publish);
+            own.decide(stage, value, Call.unwrap(failure));
+            own.publish(() -> {});
         });
         return stage;
     }
@@ -71,7 +71,8 @@ final class LogReader {
     }
 
     private <E> CompletableFuture<Void> subscribe(Events<E> events, Flow.Subscriber<? super E> subscriber) {
-        Following<E> following = new Following<>(nodes, events, timeoutMs, subscriber, callbacks.get()::enqueue);
+        Following<E> following = new Following<>(
+                nodes, events, timeoutMs, subscriber, completions.get().callbacks()::enqueue);
         CompletableFuture<Void> ended = following.start();
         cancelOnClose(ended, following::close);
         return ended;

@@ -45,7 +45,8 @@ final class LogWriter {
             return appender.refuse(new LogReplacedException(
                     "The conditions come from different logs " + logIds + "; read the streams again"));
         }
-        return appender.appendAtomic(members, logIds.isEmpty() ? options : options.inLog(logIds.get(0)));
+        return appender.appendAtomic(
+                members, append.messageCount(), logIds.isEmpty() ? options : options.inLog(logIds.get(0)));
     }
 
     CompletionStage<Void> ready() {

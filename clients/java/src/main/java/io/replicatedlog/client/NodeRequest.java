@@ -6,7 +6,7 @@ import java.util.OptionalLong;
  * A request that any node can serve.
  *
  * @param path the path, with its query
- * @param key the {@code Idempotency-Key} of an append; {@code null} for a read
+ * @param key the {@code Idempotency-Key} of an append; empty for a {@link SharedRequest}, {@code null} for a read
  * @param since an offset that was committed before the key was first sent; empty if unknown
  * @param isRepeated true if the log may already have the messages
  * @param expectedEnd the end that the log must have for the append; empty for no condition
@@ -24,6 +24,8 @@ record NodeRequest(
         String type,
         byte[] body,
         int length) {
+
+    static final String LINES = "application/x-ndjson";
 
     static NodeRequest read(String path) {
         return read(path, "");

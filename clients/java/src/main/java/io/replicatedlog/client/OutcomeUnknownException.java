@@ -21,6 +21,14 @@ public final class OutcomeUnknownException extends LogException {
         this.since = since.orElse(-1);
     }
 
+    /** @param last the failure of the last attempt, which alone would mean that the log does not have the message */
+    static OutcomeUnknownException despite(LogException last, OptionalLong since) {
+        return new OutcomeUnknownException(
+                "An earlier attempt may have stored the message; the last attempt failed: " + last.getMessage(),
+                since,
+                last);
+    }
+
     /**
      * Returns the lowest offset that the message can have, if the log has the message: start reading there. Empty if
      * the client had appended nothing before this message.

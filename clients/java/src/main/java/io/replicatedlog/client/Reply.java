@@ -10,9 +10,9 @@ record Reply(int status, long retryAfterMs, String logId, String body) {
 
     /**
      * Returns whether the request would fail on any node and at any time. Status 404 is not final: a server answers
-     * with 404 while it starts.
+     * with 404 while it starts. A redirect is final, because the client follows none.
      */
     boolean isFinal() {
-        return status >= 400 && status < 500 && status != 404 && status != 408 && status != 429;
+        return status >= 300 && status < 500 && status != 404 && status != 408 && status != 429;
     }
 }

@@ -74,7 +74,7 @@ final class ReplyJson {
         return number(object(json), name);
     }
 
-    private static long number(JsonObject object, String name) {
+    static long number(JsonObject object, String name) {
         return object.getJsonNumber(name).longValue();
     }
 
@@ -83,8 +83,7 @@ final class ReplyJson {
     }
 
     /** Parses the answer to an append; the result is the one of the first message. */
-    static Appended appended(Reply reply) {
-        JsonObject answer = object(reply.body());
+    static Appended appended(JsonObject answer) {
         return new Appended(number(answer, "offset"), answer.getInt("w"), answer.getInt("acks"));
     }
 
@@ -154,7 +153,7 @@ final class ReplyJson {
             return new ProblemDocument(
                     reply.status(),
                     problem.getString("type", "").replace(TYPES, ""),
-                    problem.getString("detail", ""),
+                    problem.getString("detail", meaning(reply.status())),
                     problem.containsKey("appended")
                             ? problem.getString("appended", "").equals("no")
                             : reply.isFinal(), // JSON of a proxy
@@ -162,7 +161,19 @@ final class ReplyJson {
                     optional(problem, "end"),
                     problem.getString("stream", ""));
         } catch (JsonException e) {
-            return new ProblemDocument(reply.status(), "", "", reply.isFinal(), -1, -1, "");
+            return new ProblemDocument(reply.status(), "", meaning(reply.status()), reply.isFinal(), -1, -1, "");
         }
+    }
+
+    /** Describes an answer that has no explanation. */
+    private static String meaning(int status) {
+        return "Status " + status + " from a node or a proxy: "
+                + switch (status) {
+                    case 301, 302, 303, 307, 308 -> "the client follows no redirect; correct the URLs of the nodes";
+                    case 401 -> "the token is missing or invalid";
+                    case 403 -> "permission denied";
+                    case 413 -> "the request is too large";
+                    default -> "the answer gives no reason";
+                };
     }
 }

@@ -21,17 +21,10 @@ final class Serial implements Executor {
 
     @Override
     public void execute(Runnable step) {
-        enqueue(step).run();
-    }
-
-    /**
-     * Adds a step to the queue.
-     *
-     * @return runs the step, unless another thread runs it. The caller must run this task: later steps wait for it
-     */
-    Runnable enqueue(Runnable step) {
         steps.add(step);
-        return pending.getAndIncrement() == 0 ? this::run : () -> {};
+        if (pending.getAndIncrement() == 0) {
+            run();
+        }
     }
 
     private void run() {

@@ -11,23 +11,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A stage that the client completes in two steps. {@link #setResult} sets the result: threads that block in
- * {@link #join} or {@link #get} continue, without a thread of the application's executor. {@link #publish} then
- * completes the stage on that executor: all dependent actions run there, in the order of the stages.
+ * A stage whose dependent actions are callbacks: they run in the queue of {@link Callbacks}. A callback that blocks in {@link #join} or
+ * {@link #get} lets the queue continue, because the result may come from a later callback. Thread-safe.
  */
-final class Stage<T> extends CompletableFuture<T> {
+sealed class Stage<T> extends CompletableFuture<T> permits CallStage {
 
     private final Callbacks callbacks;
 
-    /**
-     * Completed by {@link #setResult}, for threads that block; {@code null} before the first one. Guarded by the
-     * monitor.
-     */
-    private CompletableFuture<T> resultFuture;
-
-    private boolean hasResult;
-    private T value;
-    private Throwable failure;
+    private volatile boolean isAwaited;
 
     Stage(Callbacks callbacks) {
         this.callbacks = callbacks;
@@ -35,89 +26,43 @@ final class Stage<T> extends CompletableFuture<T> {
 
     static <T> Stage<T> failed(Callbacks callbacks, Throwable failure) {
         Stage<T> stage = new Stage<>(callbacks);
-        stage.setResult(null, failure);
-        callbacks.execute(stage::publish);
+        stage.completeExceptionally(failure);
         return stage;
     }
 
-    /** @param thrown {@code null} for a value */
-    synchronized void setResult(T result, Throwable thrown) {
-        value = result;
-        failure = thrown;
-        hasResult = true;
-        if (resultFuture != null) {
-            complete(resultFuture);
-        }
+    /** Returns the future with the result of this stage on which its callbacks depend. */
+    CompletableFuture<T> sourceOfCallbacks() {
+        return this;
     }
 
-    /** Completes the stage with its result, which must be set. Runs on {@link Callbacks}. */
-    void publish() {
-        complete(this);
+    /** Returns whether a thread has blocked to wait for this stage. */
+    final boolean isAwaited() {
+        return isAwaited;
     }
 
-    private void complete(CompletableFuture<T> future) {
-        if (failure == null) {
-            future.complete(value);
-        } else {
-            future.completeExceptionally(failure);
-        }
-    }
-
-    /** Returns the future on which the caller may block. */
-    private CompletableFuture<T> resultFuture() {
-        synchronized (this) {
-            if (resultFuture == null) {
-                resultFuture = new CompletableFuture<>();
-                if (hasResult) {
-                    complete(resultFuture);
-                }
-                super.whenComplete((result, thrown) -> { // completed by a time-out, or by the application
-                    if (thrown == null) {
-                        resultFuture.complete(result);
-                    } else {
-                        resultFuture.completeExceptionally(thrown);
-                    }
-                });
-            }
-        }
-        if (!resultFuture.isDone()) {
+    private void beforeWait() {
+        if (!isDone()) {
+            isAwaited = true;
             callbacks.beforeWait();
         }
-        return resultFuture;
     }
 
     @Override
     public T join() {
-        return super.isDone() ? super.join() : resultFuture().join();
+        beforeWait();
+        return super.join();
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        return super.isDone() ? super.get() : resultFuture().get();
+        beforeWait();
+        return super.get();
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        return super.isDone() ? super.get(timeout, unit) : resultFuture().get(timeout, unit);
-    }
-
-    @Override
-    public T getNow(T absent) {
-        return isDone() ? join() : absent;
-    }
-
-    @Override
-    public boolean isDone() {
-        synchronized (this) {
-            return hasResult || super.isDone();
-        }
-    }
-
-    @Override
-    public boolean isCompletedExceptionally() {
-        synchronized (this) {
-            return hasResult && failure != null || super.isCompletedExceptionally();
-        }
+        beforeWait();
+        return super.get(timeout, unit);
     }
 
     // All dependent actions run on the executor. Otherwise an action that is added to a complete stage would run at
@@ -130,73 +75,73 @@ final class Stage<T> extends CompletableFuture<T> {
 
     @Override
     public <U> CompletableFuture<U> thenApply(Function<? super T, ? extends U> next) {
-        return thenApplyAsync(next, callbacks);
+        return sourceOfCallbacks().thenApplyAsync(next, callbacks);
     }
 
     @Override
     public CompletableFuture<Void> thenAccept(Consumer<? super T> next) {
-        return thenAcceptAsync(next, callbacks);
+        return sourceOfCallbacks().thenAcceptAsync(next, callbacks);
     }
 
     @Override
     public CompletableFuture<Void> thenRun(Runnable next) {
-        return thenRunAsync(next, callbacks);
+        return sourceOfCallbacks().thenRunAsync(next, callbacks);
     }
 
     @Override
     public <U, V> CompletableFuture<V> thenCombine(
             CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> next) {
-        return thenCombineAsync(other, next, callbacks);
+        return sourceOfCallbacks().thenCombineAsync(other, next, callbacks);
     }
 
     @Override
     public <U> CompletableFuture<Void> thenAcceptBoth(
             CompletionStage<? extends U> other, BiConsumer<? super T, ? super U> next) {
-        return thenAcceptBothAsync(other, next, callbacks);
+        return sourceOfCallbacks().thenAcceptBothAsync(other, next, callbacks);
     }
 
     @Override
     public CompletableFuture<Void> runAfterBoth(CompletionStage<?> other, Runnable next) {
-        return runAfterBothAsync(other, next, callbacks);
+        return sourceOfCallbacks().runAfterBothAsync(other, next, callbacks);
     }
 
     @Override
     public <U> CompletableFuture<U> applyToEither(CompletionStage<? extends T> other, Function<? super T, U> next) {
-        return applyToEitherAsync(other, next, callbacks);
+        return sourceOfCallbacks().applyToEitherAsync(other, next, callbacks);
     }
 
     @Override
     public CompletableFuture<Void> acceptEither(CompletionStage<? extends T> other, Consumer<? super T> next) {
-        return acceptEitherAsync(other, next, callbacks);
+        return sourceOfCallbacks().acceptEitherAsync(other, next, callbacks);
     }
 
     @Override
     public CompletableFuture<Void> runAfterEither(CompletionStage<?> other, Runnable next) {
-        return runAfterEitherAsync(other, next, callbacks);
+        return sourceOfCallbacks().runAfterEitherAsync(other, next, callbacks);
     }
 
     @Override
     public <U> CompletableFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> next) {
-        return thenComposeAsync(next, callbacks);
+        return sourceOfCallbacks().thenComposeAsync(next, callbacks);
     }
 
     @Override
     public CompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> next) {
-        return whenCompleteAsync(next, callbacks);
+        return sourceOfCallbacks().whenCompleteAsync(next, callbacks);
     }
 
     @Override
     public <U> CompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> next) {
-        return handleAsync(next, callbacks);
+        return sourceOfCallbacks().handleAsync(next, callbacks);
     }
 
     @Override
     public CompletableFuture<T> exceptionally(Function<Throwable, ? extends T> next) {
-        return exceptionallyAsync(next, callbacks);
+        return sourceOfCallbacks().exceptionallyAsync(next, callbacks);
     }
 
     @Override
     public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> next) {
-        return exceptionallyComposeAsync(next, callbacks);
+        return sourceOfCallbacks().exceptionallyComposeAsync(next, callbacks);
     }
 }

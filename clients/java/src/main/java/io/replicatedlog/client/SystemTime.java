@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,6 +16,9 @@ final class SystemTime implements Time {
 
     private final Executor executor;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, ClientThreads::daemon);
+
+    /** An empty task that is due before the time-outs of requests. A new task wakes the timer only if it is due first. */
+    private volatile Future<?> tick = CompletableFuture.completedFuture(null);
 
     /** @param executor runs the tasks */
     SystemTime(Executor executor) {
@@ -37,6 +41,9 @@ final class SystemTime implements Time {
     @Override
     public Runnable after(long delayMs, Runnable task) {
         try {
+            if (tick.isDone()) {
+                tick = timer.schedule(() -> {}, 1, TimeUnit.SECONDS);
+            }
             Future<?> due = timer.schedule(() -> executor.execute(task), delayMs, MILLISECONDS);
             return () -> due.cancel(false);
         } catch (RejectedExecutionException

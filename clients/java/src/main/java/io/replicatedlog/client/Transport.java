@@ -12,7 +12,7 @@ interface Transport {
     /**
      * Sends a request.
      *
-     * @param progress runs for each received part of the answer; must not block
+     * @param progress runs for each sent part of the request, and each received part of the answer; must not block
      * @return completes exceptionally if there is no answer; cancelling the future ends the request
      */
     CompletableFuture<Reply> send(int node, NodeRequest request, Runnable progress);

@@ -60,7 +60,7 @@ class AppenderEndTest extends AppenderFixture {
 
     @Test
     void shouldEndAfterTheFirstFailureIfConfigured() {
-        appender = appender(new Appender.Limits(3, 1_000, 10, 500, TIMEOUT_MS, true), ScriptedNodes.callbacks());
+        appender = appender(new Appender.Limits(3, 1_000, 10, 500, TIMEOUT_MS, true), nodes.completions());
         append("a");
         append("b", WriteConcern.of(9));
         CompletableFuture<Appended> waiting = append("c");
@@ -75,7 +75,7 @@ class AppenderEndTest extends AppenderFixture {
 
     @Test
     void shouldEndAfterARejectedAppendIfConfigured() {
-        appender = appender(new Appender.Limits(3, 1_000, 1, 500, TIMEOUT_MS, true), ScriptedNodes.callbacks());
+        appender = appender(new Appender.Limits(3, 1_000, 1, 500, TIMEOUT_MS, true), nodes.completions());
         append("a");
         assertThat(append("b")).isCompletedExceptionally();
 
@@ -108,7 +108,7 @@ class AppenderEndTest extends AppenderFixture {
     @Test
     void shouldCloseAfterTheCallbacksOfTheLastAnswer() {
         Deque<Runnable> application = new ArrayDeque<>();
-        appender = appender(LIMITS, new Callbacks(application::add, application::add));
+        appender = appender(LIMITS, nodes.completions(application::add));
         List<String> ran = new ArrayList<>();
         append("a").thenApply(appended -> ran.add("callback")).thenRun(() -> ran.add("next callback"));
         appender.close().thenRun(() -> ran.add("closed"));

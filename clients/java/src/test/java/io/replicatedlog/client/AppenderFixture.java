@@ -17,10 +17,10 @@ abstract class AppenderFixture {
 
     final ScriptedNodes nodes = new ScriptedNodes(3);
     private final AtomicInteger keys = new AtomicInteger();
-    Appender appender = appender(LIMITS, ScriptedNodes.callbacks());
+    Appender appender = appender(LIMITS, nodes.completions());
 
-    final Appender appender(Appender.Limits limits, Callbacks callbacks) {
-        return new Appender(nodes.nodes(), () -> "key" + keys.incrementAndGet(), limits, callbacks);
+    final Appender appender(Appender.Limits limits, Completions completions) {
+        return new Appender(nodes.nodes(), () -> "key" + keys.incrementAndGet(), limits, completions);
     }
 
     final CompletableFuture<Appended> append(String message) {

@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.UnavailableException.Reason;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -65,20 +66,64 @@ class AppenderLimitsTest extends AppenderFixture {
 
     /** Otherwise answers would fill the memory if callbacks are slower than the log. */
     @Test
-    void shouldReleaseAPermitWhenTheCallbacksStart() {
+    void shouldNotBeReadyWhileTooManyCallbacksWait() {
         Deque<Runnable> application = new ArrayDeque<>();
-        Callbacks slow = new Callbacks(application::add, application::add);
-        appender = appender(LIMITS, slow);
+        appender = appender(LIMITS, nodes.completions(application::add));
         for (int i = 0; i < 10; i++) {
-            append("m" + i);
+            append("m" + i).thenRun(() -> {});
         }
         while (!nodes.isQuiet()) {
             nodes.next().stored(0);
         }
-        assertThat(appender.ready()).isNotDone();
+        CompletableFuture<Void> ready = appender.ready();
+        assertThat(ready).isNotDone();
 
         application.remove().run();
 
-        assertThat(appender.ready()).isCompleted();
+        assertThat(ready).isCompleted();
+    }
+
+    /** The nodes are of an earlier release, and take 2 or 20 ms for each append. */
+    @Test
+    void shouldNotBeReadyForAppendsThatWouldExpire() {
+        appender = appender(
+                new Appender.Limits(10_000, 4 << 20, 100_000, 64 << 20, TIMEOUT_MS, false), nodes.completions());
+        List<CompletableFuture<Appended>> stages = new ArrayList<>();
+        CompletableFuture<Void> ready = appender.ready();
+        for (int offset = 0; offset < 10_000; ) {
+            for (; ready.isDone() && stages.size() < 10_000; ready = appender.ready()) {
+                stages.add(append("m", new AppendOptions().key("k" + stages.size())));
+            }
+            Sent sent = nodes.awaitNext();
+            nodes.advance(offset % 2 == 0 ? 2 : 20);
+            if (sent.isShared()) {
+                sent.refuse(404, "not-found", "no");
+            } else {
+                sent.stored(offset++);
+            }
+        }
+
+        assertThat(stages).hasSize(10_000).allMatch(stage -> stage.isDone() && !stage.isCompletedExceptionally());
+    }
+
+    /** The link transfers 500 kB/s, and the client cannot see a request move. */
+    @Test
+    void shouldSendRequestsThatASlowLinkTransfersInTime() {
+        appender = appender(
+                new Appender.Limits(10_000, 4 << 20, 100_000, 64 << 20, TIMEOUT_MS, false), nodes.completions());
+        CompletableFuture<Appended> last = append("first");
+        for (int i = 0; i < 6_000; i++) {
+            last = append("x".repeat(1_000));
+        }
+
+        for (int offset = 0; !last.isDone(); ) {
+            Sent sent = nodes.next();
+            nodes.advance(sent.request().length() / 500 + 1);
+            assertThat(sent.reply()).isNotCancelled();
+            sent.stored(offset);
+            offset += HttpNode.messages(sent.body()).size();
+        }
+
+        assertThat(last.join().offset()).isEqualTo(6_000);
     }
 }

@@ -53,7 +53,7 @@ class AppenderStreamsTest extends AppenderFixture {
 
     @Test
     void shouldCountTheNamesOfStreamsInTheSizeOfARequest() {
-        appender = appender(new Appender.Limits(3, 450, 10, 500, TIMEOUT_MS, false), ScriptedNodes.callbacks());
+        appender = appender(new Appender.Limits(3, 450, 10, 500, TIMEOUT_MS, false), nodes.completions());
         append("first");
         append("x", "a".repeat(200), OPTIONS);
         append("y", "b".repeat(200), OPTIONS);
@@ -62,19 +62,6 @@ class AppenderStreamsTest extends AppenderFixture {
 
         nodes.next().stored(1);
         assertThat(nodes.next().body()).startsWith("{\"messages\":[\"z\"]");
-    }
-
-    @Test
-    void shouldSendAConditionOnAStreamSeparately() {
-        append("x", "a", OPTIONS.expectedEnd(17));
-        append("y", "b", OPTIONS.expectedEmpty());
-        first.stored(0);
-
-        Sent moved = nodes.next();
-        assertThat(moved.body()).contains("[\"x\"],\"stream\":\"a\",\"expect\":{\"a\":17}");
-        assertThat(moved.request().expectedEnd()).as("the end of the log").isEmpty();
-        moved.stored(1);
-        assertThat(nodes.next().body()).contains("[\"y\"],\"stream\":\"b\",\"expect\":{\"b\":null}");
     }
 
     @Test

@@ -1,12 +1,15 @@
 package io.replicatedlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 /** Requests: their order, size, key and condition. */
@@ -58,7 +61,7 @@ class AppenderTest extends AppenderFixture {
 
     @Test
     void shouldFillARequestUpToItsLimits() {
-        appender = appender(new Appender.Limits(3, 150, 100, 10_000, TIMEOUT_MS, false), ScriptedNodes.callbacks());
+        appender = appender(new Appender.Limits(3, 150, 100, 10_000, TIMEOUT_MS, false), nodes.completions());
         append("first");
         for (String message : List.of("a", "b", "c", "d", "x".repeat(90), "y".repeat(200), "z")) {
             append(message);
@@ -117,20 +120,29 @@ class AppenderTest extends AppenderFixture {
     }
 
     @Test
-    void shouldSendAMessageWithAKeyOrConditionSeparately() {
-        append("a", new AppendOptions().key("payment-17"));
-        append("b");
-        append("c", new AppendOptions().expectedEnd(9));
-        append("d");
+    void shouldWaitAMomentForTheThreadsThatAnAnswerHasWoken() {
+        append("first");
+        List.of(append("a"), append("b")).forEach(AppenderTest::awaitBriefly);
+        nodes.next().stored(0);
+        awaitBriefly(append("c"));
+        nodes.next().stored(1);
 
-        Sent keyed = nodes.next();
-        assertThat(keyed.request().key()).isEqualTo("payment-17");
-        assertThat(keyed.request().isRepeated()).isFalse();
-        keyed.stored(7);
-        Sent plain = nodes.next();
-        assertThat(plain.body()).contains("[\"b\"]");
-        plain.stored(8);
-        assertThat(nodes.next().body()).contains("[\"c\"]");
+        awaitBriefly(append("a again"));
+        assertThat(nodes.isQuiet()).isTrue();
+        append("b again");
+        Sent all = nodes.next();
+        assertThat(all.body()).contains("[\"c\",\"a again\",\"b again\"]");
+
+        all.stored(3);
+        awaitBriefly(append("alone"));
+        nodes.advance(1);
+        nodes.next().stored(6);
+        append("alone again");
+        assertThat(nodes.isQuiet()).as("a lone writer waits").isFalse();
+    }
+
+    private static void awaitBriefly(CompletableFuture<?> stage) {
+        assertThatThrownBy(() -> stage.get(0, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
     }
 
     @Test

@@ -1,12 +1,16 @@
 package io.replicatedlog.client;
 
+import static io.replicatedlog.client.ScriptedNodes.problem;
+import static io.replicatedlog.client.ScriptedNodes.storedAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
+import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -17,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random runs of an appender whose primary changes, and whose nodes lose, delay and refuse requests. The log must store
- * each accepted message once and in order.
+ * each accepted message once and in order. Some nodes are of a release without shared requests.
  */
 class AppendsThroughFaultsTest {
 
@@ -37,7 +41,14 @@ class AppendsThroughFaultsTest {
     /** Requests that the client has cancelled, and that still arrive later. */
     private final List<Sent> late = new ArrayList<>();
 
+    /** The stage of each append, by its first message. The log refuses messages with the word "moved". */
+    private final Map<String, CompletableFuture<Appended>> stages = new LinkedHashMap<>();
+
+    private final List<String> accepted = new ArrayList<>();
+
     private int primary;
+    private int oldNodes;
+    private int sharedRequests;
 
     static IntStream seeds() {
         return IntStream.range(0, 200);
@@ -47,19 +58,15 @@ class AppendsThroughFaultsTest {
     @MethodSource("seeds")
     void shouldAppendEachMessageOnceAndInOrder(int seed) {
         Random random = new Random(seed);
+        oldNodes = seed % NODES;
         Appender appender = new Appender(
                 nodes.nodes(),
                 () -> Long.toHexString(random.nextLong()),
                 new Appender.Limits(20, 10_000, MESSAGES, 1_000_000, 3_600_000, false),
-                ScriptedNodes.callbacks());
-        List<CompletableFuture<Appended>> stages = new ArrayList<>();
-        List<String> appended = new ArrayList<>();
-        while (stages.size() < MESSAGES || !stages.get(MESSAGES - 1).isDone()) {
+                nodes.completions());
+        while (stages.size() < MESSAGES || !stages.values().stream().allMatch(CompletableFuture::isDone)) {
             if (stages.size() < MESSAGES && random.nextInt(3) == 0) {
-                String stream = STREAMS.get(random.nextInt(STREAMS.size()));
-                String message = "m" + stages.size();
-                appended.add(stream.isEmpty() ? message : stream + ": " + message);
-                stages.add(appender.append(MessageJson.of(message, 100), stream, new AppendOptions()));
+                append(appender, random, seed % 4 == 0 ? 0 : random.nextInt(12));
             } else if (nodes.isQuiet()) {
                 nodes.advance(1 + random.nextInt(200));
             } else {
@@ -69,18 +76,60 @@ class AppendsThroughFaultsTest {
                 primary = random.nextInt(NODES);
             }
             if (!late.isEmpty() && random.nextInt(20) == 0) {
-                store(late.remove(random.nextInt(late.size())));
+                apply(late.remove(random.nextInt(late.size())), random);
             }
         }
 
-        assertThat(log).isEqualTo(appended);
-        assertThat(stages)
-                .extracting(stage -> stage.join().offset())
-                .isEqualTo(IntStream.range(0, MESSAGES).mapToObj(Long::valueOf).toList());
+        assertThat(log).isEqualTo(accepted);
+        stages.forEach((message, stage) -> {
+            if (accepted.contains(message)) {
+                assertThat(stage.join().offset()).isEqualTo(log.indexOf(message));
+            } else {
+                assertThat(stage).isCompletedExceptionally();
+            }
+        });
+        if (oldNodes == 0) {
+            assertThat(sharedRequests > 0).as("shared requests").isEqualTo(seed % 4 != 0);
+        }
+    }
+
+    private void append(Appender appender, Random random, int kind) {
+        String stream = STREAMS.get(random.nextInt(STREAMS.size()));
+        String message = "m" + stages.size();
+        AppendOptions options = new AppendOptions();
+        switch (kind) {
+            case 1, 2, 3 -> options = options.key(message);
+            case 4, 5 -> {
+                stream = "of-" + message;
+                message += kind == 4 ? "" : " moved";
+                options = options.expectedEmpty();
+            }
+            case 6 -> stream = "atomic";
+            default -> {}
+        }
+        String stored = stream.isEmpty() ? message : stream + ": " + message;
+        if (kind != 5) {
+            accepted.add(stored);
+        }
+        if (kind == 6) {
+            accepted.add(stored + " too");
+            byte[] json = new AtomicAppend()
+                    .add(stream, message)
+                    .add(stream, message + " too")
+                    .json(100);
+            stages.put(stored, appender.appendAtomic(json, 2, options));
+        } else {
+            stages.put(stored, appender.append(MessageJson.of(message, 100), stream, options));
+        }
     }
 
     private void answer(Sent sent, Random random) {
         boolean isRedirected = sent.request().path().contains("redirect");
+        if (sent.isShared() && (sent.node() < oldNodes || primary < oldNodes)) {
+            sent.refuse(404, "not-found", "no");
+            return;
+        }
+        sharedRequests += sent.isShared() ? 1 : 0;
         switch (random.nextInt(10)) {
             case 0 -> sent.fail(new ConnectException("down"));
             case 1 -> sent.refuse(503, "read-only", "no");
@@ -90,28 +139,68 @@ class AppendsThroughFaultsTest {
             }
             case 3 -> late.add(sent); // the client times out
             case 4 -> {
-                store(sent);
+                apply(sent, random);
                 sent.fail(new IOException("the answer is lost"));
             }
             case 5 -> {
-                store(sent);
+                apply(sent, random);
                 sent.refuse(503, "outcome-unknown", "unknown");
             }
             default -> {
                 if (sent.node() != primary && isRedirected) {
                     sent.answer(307, "");
+                } else if (sent.isShared() && sent.body().lines().count() > 15) {
+                    sent.refuse(413, "too-large", "no");
                 } else {
-                    sent.stored(store(sent));
+                    String answer = apply(sent, random);
+                    sent.answer(sent.isShared() ? 200 : ReplyJson.object(answer).getInt("status", 200), answer);
                 }
             }
         }
     }
 
-    private int store(Sent sent) {
-        return keys.computeIfAbsent(sent.request().key(), key -> {
-            int offset = log.size();
-            log.addAll(HttpNode.messages(sent.body()));
-            return offset;
+    /** Stores the appends of a request, and returns the body of the answer. */
+    private String apply(Sent sent, Random random) {
+        if (!sent.isShared()) {
+            return store(sent.request().key(), sent.body());
+        }
+        StringBuilder answers = new StringBuilder();
+        boolean isSkipping = false;
+        for (String line : sent.body().lines().toList()) {
+            JsonObject append = ReplyJson.object(line);
+            int fault = random.nextInt(30);
+            String answer = problem(424, "skipped", "no");
+            if (!isSkipping && fault == 0) {
+                answer = problem(429, "too-many-waiting", "no");
+                isSkipping = true;
+            } else if (!isSkipping) {
+                answer = store(append.getString("key"), line);
+                if (answer.contains("offset") && fault < 3) {
+                    answer = fault == 1
+                            ? problem(503, "outcome-unknown", "unknown")
+                            : answer.replace("}", ",\"satisfied\":false}");
+                }
+            }
+            answers.append(answer).append('\n');
+        }
+        return answers.toString();
+    }
+
+    private String store(String key, String body) {
+        if (body.contains("moved")) {
+            return problem(412, "end-moved", "no");
+        }
+        List<String> messages = HttpNode.messages(
+                body.startsWith("{\"entries\"")
+                        ? body.replaceFirst(".*\\[\\{(.*),(\"messages.*])}].*", "{$2,$1}")
+                        : body);
+        int offset = keys.computeIfAbsent(key, unknown -> {
+            log.addAll(messages);
+            return log.size() - messages.size();
         });
+        assertThat(log.subList(offset, offset + messages.size()))
+                .as("the messages of a key")
+                .isEqualTo(messages);
+        return storedAt(offset);
     }
 }

@@ -38,13 +38,12 @@ class AtomicAppendTest extends AppenderFixture {
         AppendOptions options =
                 new AppendOptions().expectedEnd(new Bookmark("old", 7)).key("k");
         log.stream("a").appendAll(List.of("1", "2"), options);
-        log.appendAll(List.of("1", "2"), options);
-        log.stream("a").append("1", options);
-
         Sent ofStream = nodes.next();
         ofStream.stored(7);
+        log.appendAll(List.of("1", "2"), options);
         Sent ofLog = nodes.next();
         ofLog.stored(9);
+        log.stream("a").append("1", options);
 
         assertThat(ofStream.body())
                 .isEqualTo("{\"entries\":[{\"stream\":\"a\",\"messages\":[\"1\",\"2\"]}],\"expect\":{\"a\":7}" + END);
@@ -55,20 +54,6 @@ class AtomicAppendTest extends AppenderFixture {
             assertThat(sent.request().key()).isEqualTo("k");
             assertThat(sent.request().logId()).isEqualTo("old");
         });
-    }
-
-    @Test
-    void shouldKeepItsPlaceInTheOrderAndShareNoRequest() {
-        append("pending");
-        append("before");
-        log.appendAll(TRANSFER);
-        append("after");
-
-        for (String expected : List.of("[\"pending\"]", "[\"before\"]", "[\"+30\"]}]" + END, "[\"after\"]")) {
-            Sent sent = nodes.next();
-            assertThat(sent.body()).contains(expected);
-            sent.stored(0);
-        }
     }
 
     @Test

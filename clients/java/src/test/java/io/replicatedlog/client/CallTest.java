@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CallTest {
 
@@ -82,6 +84,39 @@ class CallTest {
         nodes.advance(ScriptedNodes.ANSWER_TIMEOUT_MS);
 
         assertThat(large.reply()).isCancelled();
+    }
+
+    /** The buffers of the network can hide that a request still moves. */
+    @Test
+    void shouldWaitLongerForALargeRequestAfterEachSilence() {
+        nodes.next().stored(0);
+        OptionalLong none = OptionalLong.empty();
+        start(new NodeRequest("/api/v1/append", "key", none, false, none, "", "", new byte[1 << 20], 1 << 20));
+        nodes.next();
+        nodes.advance(ScriptedNodes.ANSWER_TIMEOUT_MS);
+
+        Sent second = nodes.next();
+        nodes.advance(2 * ScriptedNodes.ANSWER_TIMEOUT_MS - 1);
+        second.stored(0);
+
+        assertThat(answer).isCompleted();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"301,redirect", "308,redirect", "401,token", "403,permission", "413,too large"})
+    void shouldExplainTheRefusalOfAProxy(int status, String reason) {
+        nodes.next().answer(status, "<html></html>");
+
+        assertThat(failure()).isInstanceOf(RefusedException.class).hasMessageContainingAll("Status " + status, reason);
+    }
+
+    @Test
+    void shouldFailAfterARedirectThatItHasNotAskedFor() {
+        for (int i = 0; i < 4; i++) {
+            nodes.awaitNext().answer(307, "");
+        }
+
+        assertThat(failure()).isInstanceOf(RefusedException.class).hasMessageContaining("redirect");
     }
 
     @Test

@@ -29,27 +29,30 @@ class CallbacksTest {
             Executors.newFixedThreadPool(4, task -> new Thread(task, "application"));
     private final ClientThreads own = new ClientThreads();
     private final Callbacks callbacks = new Callbacks(application, own);
+    private final SystemTime time = new SystemTime(own);
+    private final Completions completions = new Completions(callbacks, own, time);
 
     @AfterEach
     void stop() {
         application.shutdownNow();
+        time.close();
+        own.close();
     }
 
-    private List<Stage<Integer>> stages(int count) {
+    private List<CallStage<Integer>> stages(int count) {
         return IntStream.range(0, count)
-                .mapToObj(i -> new Stage<Integer>(callbacks))
+                .mapToObj(i -> new CallStage<Integer>(completions))
                 .toList();
     }
 
-    /** Completes a stage in two steps, like the client. */
-    private <T> void answer(Stage<T> stage, T value) {
-        stage.setResult(value, null);
-        callbacks.enqueue(stage::publish);
+    private <T> void answer(CallStage<T> stage, T value) {
+        completions.decide(stage, value, null);
+        completions.publish(() -> {});
     }
 
     @Test
     void shouldRunCallbacksInOrderOnTheGivenExecutor() {
-        List<Stage<Integer>> stages = stages(5_000);
+        List<CallStage<Integer>> stages = stages(5_000);
         List<String> ran = new ArrayList<>(); // not thread-safe: the test fails if callbacks run at the same time
         Function<Stage<Integer>, CompletableFuture<Void>> count = stage ->
                 stage.thenAccept(value -> ran.add(Thread.currentThread().getName() + value));
@@ -70,12 +73,11 @@ class CallbacksTest {
     /** On the client's threads a dependent action could block the client. */
     @Test
     void shouldRunAllDependentActionsOnTheGivenExecutor() {
-        Stage<Integer> first = new Stage<>(callbacks);
-        Stage<Integer> next = new Stage<>(callbacks);
+        CallStage<Integer> first = new CallStage<>(completions);
+        CallStage<Integer> next = new CallStage<>(completions);
         List<CompletableFuture<String>> threads = List.of(
                 first.thenCompose(value -> next).thenApply(value -> name()),
-                CompletableFuture.allOf(first, next).thenApply(value -> name()),
-                CompletableFuture.completedFuture(1).thenCombine(next, (one, two) -> name()),
+                first.thenCombine(next, (one, two) -> name()),
                 next.copy().thenApply(value -> name()));
 
         answer(first, 1);
@@ -90,7 +92,7 @@ class CallbacksTest {
 
     @Test
     void shouldLetACallbackWaitForLaterAnswersAndTheirCallbacks() {
-        List<Stage<Integer>> stages = stages(3);
+        List<CallStage<Integer>> stages = stages(3);
         CompletableFuture<Integer> third = stages.get(2).thenApply(value -> value + 1);
         CompletableFuture<Integer> sum =
                 stages.get(0).thenApply(first -> first + stages.get(1).join() + third.join());
@@ -103,28 +105,70 @@ class CallbacksTest {
     }
 
     @Test
-    void shouldReturnResultsWhileTheExecutorIsBusy() throws Exception {
-        Callbacks busy = new Callbacks(task -> {}, own); // never runs a task
-        Stage<Integer> answered = new Stage<>(busy);
-        Stage<Integer> late = new Stage<>(busy);
-        CompletableFuture<Integer> waiting = CompletableFuture.supplyAsync(late::join, application);
+    void shouldCompleteTheStagesBehindAnActionThatWaitsForThem() {
+        List<CallStage<Integer>> stages = stages(2);
+        CompletableFuture<Integer> callback = stages.get(1).thenApply(value -> value + 1);
+        CompletableFuture<Integer> action = CompletableFuture.allOf(stages.get(0))
+                .thenApply(none -> CompletableFuture.allOf(stages.get(1)).join())
+                .thenApply(none -> callback.join());
 
-        answered.setResult(1, null);
-        late.setResult(2, null);
+        completions.decide(stages.get(0), 1, null);
+        answer(stages.get(1), 2);
 
-        assertThat(answered.isDone()).isTrue();
-        assertThat(answered.get(1, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(action.join()).isEqualTo(3);
+    }
+
+    @Test
+    void shouldShowACallbackItsStageAndAllEarlierOnesComplete() {
+        List<CallStage<Integer>> stages = stages(2);
+        CompletableFuture<Boolean> seen =
+                stages.get(1).thenApply(value -> stages.stream().allMatch(Stage::isDone));
+        stages.forEach(stage -> completions.decide(stage, 1, null));
+
+        callbacks.start(); // as for an earlier answer
+
+        assertThat(seen.join()).isTrue();
+    }
+
+    /** On newer JDKs {@code resultNow} reads the state of the future itself, as {@code toString} does. */
+    @Test
+    void shouldBeCompleteOnceJoinHasReturned() {
+        Completions busy = new Completions(new Callbacks(task -> {}, own), own, time); // never runs a callback
+        CallStage<Integer> stage = new CallStage<>(busy);
+        stage.thenRun(() -> {});
+        CompletableFuture<Integer> waiting = CompletableFuture.supplyAsync(stage::join, application);
+
+        busy.decide(stage, 2, null);
+        busy.publish(() -> {});
+
         assertThat(waiting.join()).isEqualTo(2);
+        assertThat(stage.toString()).contains("Completed normally");
     }
 
     @Test
     void shouldLetTheApplicationSetATimeoutForAStage() {
-        Stage<Integer> stage = new Stage<>(callbacks);
-        CompletableFuture<Integer> waiting = CompletableFuture.supplyAsync(stage::join, application);
+        CallStage<Integer> stage = new CallStage<>(completions);
+        CompletableFuture<Throwable> callback = stage.handle((value, failure) -> failure);
 
         stage.orTimeout(10, TimeUnit.MILLISECONDS);
 
-        assertThatThrownBy(waiting::join).hasRootCauseInstanceOf(TimeoutException.class);
+        assertThatThrownBy(stage::join).hasRootCauseInstanceOf(TimeoutException.class);
+        assertThat(callback.join()).isInstanceOf(TimeoutException.class);
+    }
+
+    @Test
+    void shouldKeepAnInterruptFromTheNextCallback() {
+        List<CallStage<Integer>> stages = stages(2);
+        CompletableFuture<Boolean> chained = stages.get(0)
+                .thenRun(() -> Thread.currentThread().interrupt())
+                .thenApply(none -> Thread.currentThread().isInterrupted());
+        CompletableFuture<Boolean> next =
+                stages.get(1).thenApply(value -> Thread.currentThread().isInterrupted());
+
+        completions.decide(stages.get(0), 1, null);
+        answer(stages.get(1), 2);
+
+        assertThat(List.of(chained.join(), next.join())).containsOnly(false);
     }
 
     @ParameterizedTest

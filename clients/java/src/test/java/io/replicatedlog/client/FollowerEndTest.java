@@ -35,13 +35,10 @@ class FollowerEndTest {
     private final LogClient client = new LogClient(
             new LogWriter(
                     new Appender(
-                            nodes.nodes(),
-                            () -> "key",
-                            new Appender.Limits(1, 1, 1, 1, 1, false),
-                            ScriptedNodes.callbacks()),
+                            nodes.nodes(), () -> "key", new Appender.Limits(1, 1, 1, 1, 1, false), nodes.completions()),
                     1,
                     1_000),
-            new LogReader(nodes.nodes(), ScriptedNodes::callbacks, 1_000),
+            new LogReader(nodes.nodes(), nodes::completions, 1_000),
             () -> {});
     private final LogLines log = new LogLines(Following.class);
 
@@ -106,6 +103,13 @@ class FollowerEndTest {
     }
 
     @Test
+    void shouldKeepAnInterruptFromTheNextEvent() {
+        follow(Reader.LOG_HANDLER, () -> Thread.currentThread().interrupt());
+
+        assertThat(received).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
     void shouldNotCompleteASubscriberThatHasThrown() {
         follow(Reader.SUBSCRIBER, () -> {
             client.close();
@@ -155,8 +159,13 @@ class FollowerEndTest {
 
     private void handle(LogEvent event) {
         received.add(((LogEvent.Entry) event).offset());
+        if (Thread.currentThread().isInterrupted()) {
+            received.add("interrupted");
+        }
         if (received.size() == 1) {
             atFirstEntry.run();
+        } else if (received.contains(2L)) {
+            close.run();
         }
     }
 

@@ -5,17 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Appends over HTTP. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
@@ -93,6 +102,84 @@ class LogClientAppendTest {
         } finally {
             application.shutdown();
         }
+    }
+
+    static Stream<Named<Consumer<LogClient>>> waits() {
+        return Stream.of(
+                Named.of("join", log -> log.append("b").toCompletableFuture().join()),
+                Named.of(
+                        "allOf",
+                        log -> CompletableFuture.allOf(
+                                        log.append("b").toCompletableFuture(),
+                                        log.append("c").toCompletableFuture())
+                                .join()),
+                Named.of(
+                        "thenCompose",
+                        log -> CompletableFuture.completedFuture("b")
+                                .thenCompose(log::append)
+                                .join()),
+                Named.of(
+                        "a read",
+                        log -> CompletableFuture.allOf(log.cluster().toCompletableFuture())
+                                .join()),
+                Named.of(
+                        "ready",
+                        log -> IntStream.range(0, 20).forEach(i -> {
+                            CompletableFuture.allOf(log.ready().toCompletableFuture())
+                                    .join();
+                            log.append("b");
+                        })));
+    }
+
+    @ParameterizedTest
+    @MethodSource("waits")
+    void shouldLetCallbacksAndHandlersWaitOnTheOnlyThreadOfTheExecutor(Consumer<LogClient> wait) throws Exception {
+        node.answer("/api/v1/cluster", exchange -> HttpNode.send(exchange, 200, "{}"));
+        node.answer("/api/v1/entries", exchange -> HttpNode.sendEntries(exchange, 0, 1));
+        ExecutorService application = Executors.newSingleThreadExecutor();
+        try (LogClient client = LogClient.builder(node.url())
+                .executor(application)
+                .maxUnderWay(5, 1_000)
+                .build()) {
+            client.append("a")
+                    .thenRun(() -> wait.accept(client))
+                    .toCompletableFuture()
+                    .get(20, TimeUnit.SECONDS);
+
+            CountDownLatch handled = new CountDownLatch(1);
+            client.follow(0, Level.COMMITTED, event -> {
+                wait.accept(client);
+                handled.countDown();
+            });
+            assertThat(handled.await(20, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            application.shutdownNow();
+        }
+    }
+
+    @Test
+    void shouldReportTheProgressOfAnUpload() {
+        byte[] body = new byte[1 << 20];
+        AtomicInteger parts = new AtomicInteger();
+        CompletableFuture<Integer> beforeAnswer = new CompletableFuture<>();
+        node.answer("/upload", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            beforeAnswer.complete(parts.get());
+            HttpNode.send(exchange, 200, "{}");
+        });
+        HttpTransport transport =
+                new HttpTransport(ClosableHttpClient.build(HttpClient.newBuilder()), List.of(node.url()), null);
+        OptionalLong none = OptionalLong.empty();
+
+        transport
+                .send(
+                        0,
+                        new NodeRequest("/upload", "k", none, false, none, "", "a/b", body, body.length),
+                        parts::incrementAndGet)
+                .join();
+        transport.close();
+
+        assertThat(beforeAnswer.join()).isGreaterThan(10);
     }
 
     @Test

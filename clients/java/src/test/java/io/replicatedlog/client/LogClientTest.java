@@ -1,14 +1,21 @@
 package io.replicatedlog.client;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.lang.ref.Reference;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,17 +128,28 @@ class LogClientTest {
 
     /** Otherwise the threads would keep the classes of the application in memory, and delay build tools. */
     @Test
-    void shouldStopItsThreadsWhenClosed() throws InterruptedException {
-        node.acceptAppends();
-        Thread own;
-        try (LogClient client = LogClient.of(node.url())) {
-            own = client.append("a")
-                    .thenApply(appended -> Thread.currentThread())
-                    .toCompletableFuture()
-                    .join();
-        }
+    void shouldStopItsThreadsAndConnectionsWhenClosed() throws Exception {
+        ThreadGroup group = new ThreadGroup("application");
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            FutureTask<LogClient> built = new FutureTask<>(() -> {
+                LogClient client = LogClient.of("http://127.0.0.1:" + server.getLocalPort());
+                client.cluster().toCompletableFuture().join();
+                return client;
+            });
+            new Thread(group, built).start();
+            try (Socket connection = server.accept()) {
+                connection.setSoTimeout(5_000);
+                assertThat(connection.getInputStream().read()).isEqualTo('G');
+                connection.getOutputStream().write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}".getBytes(US_ASCII));
 
-        own.join(5_000);
-        assertThat(own.isAlive()).isFalse();
+                built.get().close();
+
+                assertThat(connection.getInputStream().readAllBytes())
+                        .as("the request, up to the end of the connection")
+                        .isNotEmpty();
+            }
+            await().atMost(Duration.ofSeconds(5)).until(() -> group.activeCount() == 0);
+            Reference.reachabilityFence(built); // the garbage collector would stop the HTTP client, too
+        }
     }
 }

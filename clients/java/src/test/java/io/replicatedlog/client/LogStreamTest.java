@@ -196,6 +196,23 @@ class LogStreamTest {
                 .hasCauseInstanceOf(LogReplacedException.class);
     }
 
+    /** From offset 0, a node treats a stream that has lost all entries as one that never existed. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldAskTheWholeLogWhetherTheEntryAtOffsetZeroWasTrimmed(boolean isTrimmed) {
+        node.answer(PATH, exchange -> sendEvents(exchange, HttpNode.from(exchange) == 0 ? "id: 40\n\n" : event(41)));
+        node.answer(
+                "/api/v1/entries",
+                exchange -> sendEvents(exchange, isTrimmed ? "event: trimmed\ndata: {\"start\":9}\n\n" : event(0)));
+        CompletableFuture<Object> first = new CompletableFuture<>();
+
+        order.follow(Position.parse("0@2"), first::complete)
+                .ended()
+                .whenComplete((none, failure) -> first.complete(failure));
+
+        assertThat(first.join()).isInstanceOf(isTrimmed ? Entry.class : LogReplacedException.class);
+    }
+
     /** Applications test their own code in this way. */
     @Test
     void shouldLetMocksOverrideItsMethods() {

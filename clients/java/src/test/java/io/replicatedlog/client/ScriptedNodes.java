@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -35,14 +36,20 @@ final class ScriptedNodes implements Transport {
         }
 
         void stored(long offset) {
-            answer(200, "{\"offset\":" + offset + ",\"count\":1,\"w\":2,\"acks\":3}");
+            answer(200, storedAt(offset));
         }
 
         void refuse(int status, String type, String appended) {
-            answer(
-                    status,
-                    "{\"type\":\"urn:replicated-log:problem:" + type + "\",\"detail\":\"says why\",\"appended\":\""
-                            + appended + "\"}");
+            answer(status, problem(status, type, appended));
+        }
+
+        /** Answers a shared request. */
+        void answerLines(String... lines) {
+            answer(200, String.join("\n", lines) + "\n");
+        }
+
+        boolean isShared() {
+            return request.path().startsWith("/api/v1/appends");
         }
 
         void fail(Exception failure) {
@@ -52,6 +59,15 @@ final class ScriptedNodes implements Transport {
         String body() {
             return new String(request.body(), 0, request.length(), UTF_8);
         }
+    }
+
+    static String storedAt(long offset) {
+        return "{\"offset\":" + offset + ",\"count\":1,\"w\":2,\"acks\":3}";
+    }
+
+    static String problem(int status, String type, String appended) {
+        return "{\"type\":\"urn:replicated-log:problem:" + type + "\",\"status\":" + status
+                + ",\"detail\":\"says why\",\"appended\":\"" + appended + "\"}";
     }
 
     ScriptedNodes(int count) {
@@ -66,8 +82,12 @@ final class ScriptedNodes implements Transport {
     }
 
     /** Runs callbacks at once, on the thread of the caller. */
-    static Callbacks callbacks() {
-        return new Callbacks(Runnable::run, Runnable::run);
+    Completions completions() {
+        return completions(Runnable::run);
+    }
+
+    Completions completions(Executor application) {
+        return new Completions(new Callbacks(application, Runnable::run), Runnable::run, clock);
     }
 
     Nodes nodes() {

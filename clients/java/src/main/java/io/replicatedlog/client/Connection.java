@@ -1,0 +1,19 @@
+package io.replicatedlog.client;
+
+/** The source of the events of a subscription. Reports to an {@link EventConnection.Listener}, and has the same rule for threads. */
+interface Connection {
+
+    /** Returns the node that was asked last. */
+    int node();
+
+    /** Returns whether the node has begun to send events. */
+    boolean isOpen();
+
+    /** Sends the request, and reads the first events without a call of {@link #read}. */
+    void open(NodeRequest request);
+
+    /** Requests the next events, unless the connection already waits for some. */
+    void read();
+
+    void close();
+}
