@@ -1,6 +1,7 @@
 package io.replicatedlog.kube;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.function.Predicate.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,12 +9,17 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
+import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicySpec;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
@@ -44,15 +50,24 @@ class KustomizationTest {
 
     private static final Path OVERLAYS = Path.of("kube", "overlays");
     private static final Path MONITORED = Path.of("src", "test", "kube", "monitored");
+    private static final Path COMPLETE = MONITORED.resolveSibling("complete");
+    private static final Path RESTORING = MONITORED.resolveSibling("restoring");
+    private static final Path RESTORE = OVERLAYS.resolve("restore");
     private static final String NAME = "app.kubernetes.io/name";
     private static final int PORT = 8080;
 
     private final KubernetesSerialization kubernetes = new KubernetesSerialization();
 
+    /** The overlays that run nodes. */
     private static List<Path> overlays() throws IOException {
         try (Stream<Path> folders = Files.list(OVERLAYS)) {
-            return Stream.concat(folders.sorted(), Stream.of(MONITORED)).toList();
+            return Stream.concat(folders.filter(not(RESTORE::equals)).sorted(), Stream.of(MONITORED, COMPLETE))
+                    .toList();
         }
+    }
+
+    private static List<Path> restores() {
+        return List.of(RESTORE, RESTORING);
     }
 
     @Test
@@ -81,7 +96,7 @@ class KustomizationTest {
     }
 
     @ParameterizedTest
-    @MethodSource("overlays")
+    @MethodSource({"overlays", "restores"})
     void shouldHaveOnlyFieldsThatKubernetesKnows(Path overlay) throws Exception {
         for (HasMetadata object : render(overlay)) {
             assertThat(unknownFields(object))
@@ -213,6 +228,112 @@ class KustomizationTest {
                 .satisfies(volume -> assertThat(manual)
                         .contains("kubectl create secret generic "
                                 + volume.getSecret().getSecretName() + " --from"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("restores")
+    void shouldRestoreIntoTheClaimOfTheFirstNodeWhileNoNodeRuns(Path overlay) throws Exception {
+        List<HasMetadata> objects = render(overlay);
+        StatefulSet set = named(objects, StatefulSet.class, "replicated-log");
+        PersistentVolumeClaim template = set.getSpec().getVolumeClaimTemplates().get(0);
+        String first = template.getMetadata().getName() + "-replicated-log-0";
+        PodSpec job = restoreJob(objects).getSpec();
+
+        assertThat(set.getSpec().getReplicas()).isZero();
+        assertThat(config(objects, set, 0).createsLog()).isTrue();
+        assertThat(named(objects, PersistentVolumeClaim.class, first).getSpec()).isEqualTo(template.getSpec());
+        assertThat(job.getContainers().get(0).getCommand())
+                .containsExactly("replicated-log", "restore", "/backups/$(FILE)", "/data");
+        assertThat(claimAt(job, "/data")).isEqualTo(first);
+    }
+
+    @Test
+    void shouldRestoreFromTheClaimOfTheBackupsAndWriteNoBackupMeanwhile() throws Exception {
+        List<HasMetadata> objects = render(RESTORING);
+        String claim = claimAt(backupJob(objects).getSpec(), "/backups");
+
+        assertThat(claimAt(restoreJob(objects).getSpec(), "/backups")).isEqualTo(claim);
+        assertThat(named(objects, PersistentVolumeClaim.class, claim)
+                        .getMetadata()
+                        .getLabels())
+                .as("a restore deletes the claims with the nodes' label")
+                .doesNotContainEntry(NAME, "replicated-log");
+        assertThat(named(objects, CronJob.class, "replicated-log-backup")
+                        .getSpec()
+                        .getSuspend())
+                .isTrue();
+    }
+
+    @Test
+    void shouldRunJobsWithTheImageAndRestrictionsOfTheNodesButNotWithTheirLabel() throws Exception {
+        List<HasMetadata> objects = render(RESTORING);
+        PodSpec pod = named(objects, StatefulSet.class, "replicated-log")
+                .getSpec()
+                .getTemplate()
+                .getSpec();
+
+        assertThat(List.of(backupJob(objects), restoreJob(objects))).allSatisfy(job -> {
+            assertThat(job.getMetadata().getLabels()).doesNotContainEntry(NAME, "replicated-log");
+            assertThat(job.getSpec().getSecurityContext()).isEqualTo(pod.getSecurityContext());
+            assertThat(job.getSpec().getAutomountServiceAccountToken()).isFalse();
+            assertThat(job.getSpec().getContainers()).singleElement().satisfies(container -> {
+                assertThat(container.getImage()).isEqualTo("registry.example/replicated-log:7");
+                assertThat(container.getSecurityContext())
+                        .isEqualTo(pod.getContainers().get(0).getSecurityContext());
+            });
+        });
+    }
+
+    @Test
+    void shouldLetABackupReachTheNodes() throws Exception {
+        List<HasMetadata> objects = render(COMPLETE);
+        Map<String, String> job = backupJob(objects).getMetadata().getLabels();
+        NetworkPolicySpec ofNodes =
+                named(objects, NetworkPolicy.class, "replicated-log").getSpec();
+        NetworkPolicySpec ofJob =
+                named(objects, NetworkPolicy.class, "replicated-log-backup").getSpec();
+
+        assertThat(ofNodes.getIngress().get(0).getFrom())
+                .anySatisfy(peer -> assertThat(job)
+                        .containsAllEntriesOf(peer.getPodSelector().getMatchLabels()));
+        assertSelects(ofJob.getPodSelector().getMatchLabels(), job);
+        assertThat(ofJob.getEgress()).as("the nodes and the name service").isEqualTo(ofNodes.getEgress());
+    }
+
+    @Test
+    void shouldLetNodesFetchTheKeysOfAPublicIssuer() throws Exception {
+        NetworkPolicySpec policy = named(render(COMPLETE), NetworkPolicy.class, "replicated-log-token-keys")
+                .getSpec();
+
+        assertThat(policy.getPodSelector().getMatchLabels()).containsExactly(Map.entry(NAME, "replicated-log"));
+        assertThat(policy.getEgress()).singleElement().satisfies(rule -> {
+            assertThat(rule.getTo()).as("any address").isEmpty();
+            assertThat(rule.getPorts())
+                    .extracting(port -> port.getPort().getIntVal())
+                    .containsExactly(443);
+        });
+    }
+
+    private static PodTemplateSpec backupJob(List<HasMetadata> objects) {
+        return named(objects, CronJob.class, "replicated-log-backup")
+                .getSpec()
+                .getJobTemplate()
+                .getSpec()
+                .getTemplate();
+    }
+
+    private static PodTemplateSpec restoreJob(List<HasMetadata> objects) {
+        return named(objects, Job.class, "replicated-log-restore").getSpec().getTemplate();
+    }
+
+    private static String claimAt(PodSpec pod, String path) {
+        return pod.getContainers().get(0).getVolumeMounts().stream()
+                .filter(mount -> mount.getMountPath().equals(path))
+                .flatMap(mount -> pod.getVolumes().stream()
+                        .filter(volume -> volume.getName().equals(mount.getName())))
+                .map(volume -> volume.getPersistentVolumeClaim().getClaimName())
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("no claim at " + path));
     }
 
     private static void assertProbe(Probe probe, String path) {

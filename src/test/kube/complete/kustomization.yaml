@@ -1,0 +1,15 @@
+# The small overlay with backups, tokens from a public issuer, and an image of a registry.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+
+resources:
+  - ../../../../kube/overlays/local
+
+components:
+  - ../../../../kube/components/backup
+  - ../../../../kube/components/token-keys
+
+images:
+  - name: replicated-log
+    newName: registry.example/replicated-log
+    newTag: "7"
