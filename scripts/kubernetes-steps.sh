@@ -1,0 +1,282 @@
+#!/usr/bin/env bash
+# The steps of docs/deployment.md#kubernetes, for ./lab kubernetes. Runs inside the cluster of kubernetes.sh, in a directory with a copy of kube/.
+#
+#   kubernetes-steps.sh STEP...
+#
+# One client appends and one reads through the Service during each step. Then every member must have every acknowledged entry.
+# Prints a line for each step; the output of the commands goes to steps.log.
+set -Eeuo pipefail
+
+export KUBECONFIG=${KUBERNETES_WORK:?only ./lab kubernetes runs this script}/kubeconfig
+service=http://replicated-log:8080
+stream=lab
+longest_pause_ms=10000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
+overlay=kube/overlays/lab
+
+fail() { echo "$step: FAILED: $*" >&3; exit 1; }
+node() { echo "http://replicated-log-$1.replicated-log-nodes:8080"; }
+get() { curl -fsS --max-time 20 "$@"; }
+now_ms() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
+program() { kubectl exec -i replicated-log-0 -- env REPLICATEDLOG_URL=$service replicated-log "$@"; }
+rolled_out() { kubectl rollout status statefulset/replicated-log --timeout=10m; }
+pods() { seq 0 $(($(kubectl get statefulset/replicated-log -o 'jsonpath={.spec.replicas}') - 1)); }
+
+# await COMMAND...: until it succeeds, for five minutes at most
+await() {
+  local deadline=$((SECONDS + 300))
+  until "$@"; do
+    ((SECONDS < deadline)) || fail "gave up waiting for: $*"
+    sleep 1
+  done
+}
+
+# The clients
+
+# Repeats each append with its key until it is acknowledged. Every second one goes to the stream.
+append_steadily() {
+  local count=0 run=$RANDOM last answer paths=(append "streams/$stream")
+  last=$(now_ms)
+  until [ -e stop ]; do
+    answer=$(curl -sS --connect-timeout 1 --max-time 3 -w ' %{http_code}' -H "Idempotency-Key: $step-$run-$count" \
+      --json "{\"message\":\"$step-$run-$count\"}" "$service/api/v1/${paths[count % 2]}" 2>&1) || true
+    if [[ $answer =~ \"offset\":([0-9]+).*\ 200$ ]]; then
+      echo "${BASH_REMATCH[1]} $step-$run-$count" >>acknowledged
+      echo $(($(now_ms) - last)) >>pauses
+      last=$(now_ms) count=$((count + 1))
+    else
+      echo "${answer//$'\n'/}" >>refusals
+    fi
+    sleep 0.2
+  done
+}
+
+read_steadily() {
+  until [ -e stop ]; do
+    curl -s --connect-timeout 1 --max-time 3 -w ' %{http_code}\n' "$service/api/v1/messages?limit=1" >>reads || true
+    sleep 0.2
+  done
+}
+
+start_clients() {
+  rm -f stop
+  touch acknowledged
+  : >pauses
+  : >refusals
+  : >reads
+  append_steadily &
+  await test -s pauses # the log is not empty from now on
+  read_steadily &
+}
+
+has_more_lines() { (($(wc -l <"$1") > $2)); }
+
+# Waits for two more appends, so that a pause at the end of a step counts.
+stop_clients() {
+  await has_more_lines pauses $(($(wc -l <pauses) + 1))
+  touch stop
+  wait
+}
+
+# The checks
+
+entries() { get -H 'Accept: application/x-ndjson' "$1"; }
+
+check_members() {
+  local pod lost
+  for pod in $(pods); do
+    await get -o /dev/null "$(node "$pod")/api/v1/streams/$stream?level=linearizable&limit=1"
+    entries "$(node "$pod")/api/v1/entries?level=linearizable" >log.ndjson
+    jq -r '"\(.offset) \(.message)"' log.ndjson >stored
+    lost=$(comm -23 <(sort acknowledged) <(sort stored))
+    [ -z "$lost" ] || fail "pod $pod lacks $(wc -l <<<"$lost") acknowledged entries, such as ${lost%%$'\n'*}"
+    [ -z "$(cut -d ' ' -f 2 stored | sort | uniq -d)" ] || fail "pod $pod has a message twice"
+    jq "select(.stream == \"$stream\").offset" log.ndjson >in-log
+    entries "$(node "$pod")/api/v1/streams/$stream?level=linearizable" | jq .offset >in-stream
+    [[ -s in-log && $(<in-log) == "$(<in-stream)" ]] || fail "the stream differs from the log on pod $pod"
+  done
+}
+
+check_reads() {
+  grep -q '"messages":\[".* 200$' reads || fail "no read through the Service succeeded"
+  ! grep -q '"messages":\[\]' reads || fail "$(grep -c '"messages":\[\]' reads) reads through the Service were empty"
+}
+
+longest_pause() { sort -n pauses | tail -n 1; }
+
+check_quorum() {
+  ! grep -q 'no quorum' refusals || fail "the quorum was lost: $(grep -m 1 'no quorum' refusals)"
+  (($(longest_pause) <= longest_pause_ms)) || fail "appends paused for $(longest_pause) ms; the last refusal: $(tail -n 1 refusals)"
+}
+
+has_members() { [ "$(get "$service/api/v1/cluster" | jq '.members | length')" = "$1" ]; }
+
+# The overlay
+
+# configure NODES TAG: overlays/local with backups, and with settings that shorten a start
+configure() {
+  local urls
+  urls=$(for ((pod = 0; pod < $1; pod++)); do node $pod; done | paste -sd ,)
+  mkdir -p $overlay
+  cat >$overlay/kustomization.yaml <<END
+resources: [../local]
+components: [../../components/backup, ../../components/token-keys]
+images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: $2}]
+replicas: [{name: replicated-log, count: $1}]
+configMapGenerator:
+  - {name: replicated-log, behavior: merge, literals: ["REPLICATEDLOG_NODES=$urls", REPLICATEDLOG_WARM_UP=off]}
+patches:
+  - patch: |
+      apiVersion: apps/v1
+      kind: StatefulSet
+      metadata: {name: replicated-log}
+      spec:
+        minReadySeconds: 2
+        template: {spec: {containers: [{name: node, env: [{name: JVM_ARGS, value: "-Xmx256m -XX:TieredStopAtLevel=1"}]}]}}
+  - target: {kind: CronJob}
+    patch: '[{op: replace, path: /spec/schedule, value: "0 0 29 2 *"}]' # the steps start the jobs
+END
+}
+
+tag() { kubectl get statefulset/replicated-log -o 'jsonpath={.spec.template.spec.containers[0].image}' | cut -d : -f 2; }
+
+# The steps
+
+step_start() {
+  configure 3 first
+  kubectl apply -k $overlay
+  rolled_out
+  start_clients
+  await has_more_lines reads 10
+}
+
+step_update() {
+  configure 3 second
+  kubectl apply -k $overlay
+  rolled_out
+  [ "$(kubectl get pods -o 'jsonpath={.items[*].spec.containers[0].image}' | grep -o :second | wc -l)" = 3 ] ||
+    fail "not every pod runs the new image"
+}
+
+# evict POD [QUERY]: fails while the disruption budget refuses
+evict() {
+  kubectl create --raw "/api/v1/namespaces/default/pods/replicated-log-$1/eviction${2-}" -f - \
+    <<<"{\"apiVersion\":\"policy/v1\",\"kind\":\"Eviction\",\"metadata\":{\"name\":\"replicated-log-$1\"}}"
+}
+
+uid() { kubectl get "$1" -o 'jsonpath={.metadata.uid}'; }
+is_replaced() { local now; now=$(uid "$1") && [ "$now" != "$2" ]; }
+
+# As fast as the disruption budget allows, like a drain of all machines.
+step_evict() {
+  local pod last
+  last=$(uid pod/replicated-log-2)
+  for pod in 0 1 2; do
+    await evict $pod
+    ! evict $(((pod + 1) % 3)) '?dryRun=All' || fail "the disruption budget allows two evictions at once"
+  done
+  await is_replaced pod/replicated-log-2 "$last"
+  kubectl wait --for=condition=Ready pod/replicated-log-2 --timeout=5m
+}
+
+step_empty() {
+  local claim offset
+  claim=$(uid pvc/data-replicated-log-1)
+  offset=$(tail -n 1 acknowledged | cut -d ' ' -f 1)
+  kubectl delete pvc data-replicated-log-1 --wait=false && kubectl delete pod replicated-log-1
+  await is_replaced pvc/data-replicated-log-1 "$claim"
+  await evict 0 '?dryRun=All'
+  get "http://$(kubectl get pod replicated-log-1 -o 'jsonpath={.status.podIP}'):8080/api/v1/entries/$offset" ||
+    fail "the disruption budget allows an eviction before the empty node has the log"
+}
+
+secret_status() { curl -s --max-time 20 -o /dev/null -w '%{http_code}' -H "Authorization: Bearer $2" "$(node "$1")/api/v1/internal/records?from=0"; }
+accepts_secret() { [ "$(secret_status "$@")" = 200 ]; }
+
+step_secret() {
+  local old new value pod
+  old=$(sed -n 's/.*replicatedlog.cluster-secret=//p' kube/overlays/local/kustomization.yaml)
+  new=$(openssl rand -hex 24)
+  for value in "$old,$new" "$new,$old" "$new"; do
+    kubectl create secret generic replicated-log-cluster --from-literal=replicatedlog.cluster-secret="$value" \
+      --dry-run=client -o yaml | kubectl apply -f -
+    kubectl rollout restart statefulset/replicated-log
+    rolled_out
+  done
+  sed -i "s/=$old/=$new/" kube/overlays/local/kustomization.yaml
+  for pod in $(pods); do
+    await accepts_secret "$pod" "$new"
+    [ "$(secret_status "$pod" "$old")" = 401 ] || fail "pod $pod does not refuse the old secret"
+  done
+}
+
+step_grow() {
+  configure 4 "$(tag)"
+  kubectl apply -k $overlay
+  await kubectl exec replicated-log-3 -- node-is-ready
+  program members add "$(node 3)" </dev/null
+  rolled_out
+  await has_members 4
+}
+
+step_shrink() {
+  program members remove "$(node 3)" </dev/null
+  configure 3 "$(tag)"
+  kubectl apply -k $overlay
+  kubectl delete pvc data-replicated-log-3
+  rolled_out
+  await has_members 3
+}
+
+has_ended() { kubectl get "job/$1" -o 'jsonpath={.status.conditions[*].type}' | grep -E 'Complete|Failed'; }
+
+finish_job() {
+  await has_ended "$1"
+  kubectl logs "job/$1"
+  kubectl wait --for=condition=Complete "job/$1" --timeout=0 || fail "job $1 failed: $(kubectl logs "job/$1" | tail -n 1)"
+  kubectl delete "job/$1"
+}
+
+expect_orders() { [ "$(program read orders </dev/null | paste -sd ' ')" = "$1" ] || fail "the stream orders is not: $1"; }
+
+step_backup() {
+  printf 'placed\npaid\n' | program append orders
+  expect_orders 'placed paid'
+  cp acknowledged backed-up
+  kubectl create job backup-now --from=cronjob/replicated-log-backup
+  finish_job backup-now
+}
+
+step_restore() {
+  echo cancelled | program append orders # younger than the backup
+  sed -i 's#\.\./five-nodes#../lab#' kube/overlays/restore/kustomization.yaml
+  kubectl scale statefulset/replicated-log --replicas=0
+  kubectl wait --for=delete pod -l app.kubernetes.io/name=replicated-log --timeout=2m
+  kubectl delete pvc data-replicated-log-0
+  kubectl apply -k kube/overlays/restore
+  finish_job replicated-log-restore
+  cp backed-up acknowledged
+  kubectl delete pvc -l app.kubernetes.io/name=replicated-log --field-selector metadata.name!=data-replicated-log-0
+  kubectl apply -k $overlay
+  rolled_out
+  echo shipped | program append orders
+  expect_orders 'placed paid shipped'
+  program status </dev/null
+  kubectl create job backup-now --from=cronjob/replicated-log-backup # of the new log
+  finish_job backup-now
+}
+
+exec 3>&1 >>steps.log 2>&1
+trap 'touch stop' EXIT
+trap '((BASH_SUBSHELL > 0)) || fail "$BASH_COMMAND: $(tail -n 1 steps.log)"' ERR
+for step in "$@"; do
+  echo "== $step"
+  began=$SECONDS
+  [ "$step" = start ] || start_clients
+  "step_$step"
+  stop_clients
+  check_reads
+  [ "$step" = restore ] || check_quorum
+  check_members
+  printf '%-8s ok in %3d s: %4d appends, none lost, longest pause %5d ms; %4d reads, none empty, %d failed\n' "$step" \
+    $((SECONDS - began)) "$(wc -l <pauses)" "$(longest_pause)" "$(wc -l <reads)" "$(grep -vc ' 200$' reads)" >&3
+done
