@@ -10,7 +10,6 @@ FROM ${BUILD} AS build
 USER root
 WORKDIR /build
 # Once without sources: what Maven fetches, the runtime above all, is a layer that stays until a POM changes.
-# The image has the server alone, which needs the client only in its tests.
 COPY pom.xml .
 COPY server/pom.xml server/
 RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:install-server
@@ -20,6 +19,9 @@ RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:cre
 RUN TLS=on CLIENT_AUTHENTICATION=jwt TELEMETRY=on \
       target/liberty/wlp/bin/server package replicated-log --include=minify --archive=/build/minified.jar && \
     mkdir /node && cd /node && jar xf /build/minified.jar wlp && chmod +x wlp/bin/server
+# The commands.
+COPY clients/ clients/
+RUN mvn -q -B -pl clients/cli -am compile -Dmaven.test.skip -Dspotless.check.skip
 
 FROM ${BASE}
 
@@ -30,8 +32,11 @@ RUN mkdir -p /data /logs /opt/ol/wlp/output && \
     ln -s /opt/ol/wlp/usr/servers/replicated-log /config && ln -s /opt/ol/wlp/output/replicated-log /output && \
     chown -R 1001:0 /data /logs /opt/ol && chmod -R g=u /data /logs /opt/ol
 COPY --from=build --chown=1001:0 /node/wlp/ /opt/ol/wlp/
-# For commands that need no server: restore.
+# For the commands of replicated-log.
 COPY --from=build --chown=1001:0 /build/target/classes/io/ /opt/replicated-log/io/
+COPY --from=build --chown=1001:0 /build/clients/java/target/classes/io/ /opt/replicated-log/io/
+COPY --from=build --chown=1001:0 /build/clients/cli/target/classes/io/replicatedlog/cli/ /opt/replicated-log/io/replicatedlog/cli/
+COPY --from=build --chown=1001:0 /build/clients/cli/target/lib/ /opt/replicated-log/lib/
 COPY container/ scripts/warm-caches /usr/local/bin/
 
 USER 1001

@@ -14,6 +14,7 @@
 
   <modules>
     <module>clients/java</module>
+    <module>clients/cli</module>
     <module>server</module>
   </modules>
 
@@ -30,6 +31,7 @@
     <microprofile-metrics.version>5.1.1</microprofile-metrics.version>
     <microprofile.version>7.1</microprofile.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <picocli.version>4.7.7</picocli.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>

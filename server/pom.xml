@@ -85,6 +85,20 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Only for the order of the build: the jar and the tests of ./cluster need the commands. -->
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Test libraries log with SLF4J, which warns if it has no provider. -->
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -404,7 +418,7 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- One file that runs: java -jar target/replicated-log.jar. ./cluster builds without it. -->
+    <!-- The whole product in one file, target/replicated-log.jar: the commands, and the server in the folder wlp. ./cluster builds without it. -->
     <profile>
       <id>runnable</id>
       <activation>
@@ -415,38 +429,58 @@
       <build>
         <plugins>
           <plugin>
-            <groupId>io.openliberty.tools</groupId>
-            <artifactId>liberty-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>runnable</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>package</goal>
-                </goals>
-                <configuration>
-                  <packageType>jar</packageType>
-                  <include>minify,runnable</include>
-                  <packageDirectory>${project.build.directory}</packageDirectory>
-                  <packageName>${project.build.finalName}</packageName>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
             <executions>
               <execution>
-                <id>runnable-settings</id>
+                <id>runnable</id>
                 <phase>package</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>
                 <configuration>
                   <target>
-                    <jar update="true" destfile="${project.build.directory}/${project.build.finalName}.jar">
-                      <zipfileset dir="${source.folder}/main/runnable" prefix="wlp/usr/servers/replicated-log/configDropins/overrides"/>
+                    <property name="work" location="${project.build.directory}/runnable"/>
+                    <property name="jar" location="${project.build.directory}/${project.build.finalName}.jar"/>
+                    <property name="commands" location="../clients/cli/target"/>
+                    <property name="server" value="wlp/usr/servers/replicated-log"/>
+                    <delete dir="${work}"/>
+                    <delete file="${jar}"/>
+                    <mkdir dir="${work}"/>
+                    <!-- The runtime with only the features that some setting can select. -->
+                    <exec executable="${project.build.directory}/liberty/wlp/bin/server" failonerror="true">
+                      <env key="JAVA_HOME" value="${java.home}"/>
+                      <env key="JVM_ARGS" value="-XX:TieredStopAtLevel=1"/>
+                      <env key="WLP_OUTPUT_DIR" value="${work}"/>
+                      <env key="TLS" value="on"/>
+                      <env key="CLIENT_AUTHENTICATION" value="jwt"/>
+                      <env key="TELEMETRY" value="on"/>
+                      <arg line="package replicated-log --include=minify"/>
+                      <arg value="--archive=${work}/minified.zip"/>
+                    </exec>
+                    <!-- Without compression, commands start sooner; the server's files are archives already. -->
+                    <jar destfile="${jar}" compress="false" duplicate="preserve">
+                      <manifest>
+                        <attribute name="Main-Class" value="io.replicatedlog.cli.Main"/>
+                      </manifest>
+                      <fileset dir="${commands}/classes" includes="io/replicatedlog/cli/**"/>
+                      <fileset dir="../clients/java/target/classes" includes="io/**"/>
+                      <fileset dir="${project.build.outputDirectory}" includes="io/**"/>
+                      <restrict>
+                        <archives>
+                          <zips>
+                            <fileset dir="${commands}/lib"/>
+                          </zips>
+                        </archives>
+                        <not>
+                          <name regex="module-info\.class|MANIFEST\.MF"/>
+                        </not>
+                      </restrict>
+                      <zipfileset src="${work}/minified.zip" includes="wlp/**" excludes="wlp/usr/**"/>
+                      <zipfileset dir="${source.folder}/main/liberty/config" prefix="${server}"/>
+                      <zipfileset dir="${source.folder}/main/runnable" prefix="${server}/configDropins/overrides"/>
+                      <zipfileset file="${project.build.directory}/${project.build.finalName}.war" prefix="${server}/apps"/>
                     </jar>
+                    <delete dir="${work}"/>
                   </target>
                 </configuration>
               </execution>

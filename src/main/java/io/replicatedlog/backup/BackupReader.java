@@ -72,6 +72,19 @@ final class BackupReader {
         }
     }
 
+    /**
+     * Like {@link #read}, for a stream that must not have been cut short.
+     *
+     * @throws DamagedBackupException also if the stream ends inside a part
+     */
+    Content readWhole() throws IOException {
+        read();
+        if (finished == null || isInPart) {
+            throw DamagedBackupException.at(position(), "the transfer was interrupted, and its part is not finished");
+        }
+        return finished;
+    }
+
     /** Everything that was checked; empty before the first part. */
     Optional<Content> content() {
         return Optional.ofNullable(content);

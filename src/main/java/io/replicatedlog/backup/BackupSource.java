@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * @param token for clusters that require authentication
  * @param isConfirmed whether a majority must confirm the end; otherwise the backup has what the node knows to be committed
  */
-record BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
+public record BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
 
     /** For connecting, and for each read. */
     private static final int TIMEOUT_MS = 30_000;

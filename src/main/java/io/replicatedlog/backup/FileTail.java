@@ -11,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 
 /**
  * Replaces everything in a file from a position on. The first write opens or creates the file; until then it stays
@@ -40,7 +41,7 @@ final class FileTail extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (out == null) {
             isNew = Files.notExists(file);
-            out = FileChannel.open(file, CREATE, WRITE);
+            out = FileChannel.open(file, Set.of(CREATE, WRITE), OwnerOnly.file(file));
             lock();
             out.truncate(position).position(position);
         }

@@ -26,11 +26,6 @@ final class ProgressLines implements Consumer<Records> {
         this.printedMs = nowMs.getAsLong();
     }
 
-    /** For a terminal. */
-    static ProgressLines of(String what) {
-        return new ProgressLines(what, System::currentTimeMillis, System.err::println);
-    }
-
     @Override
     public void accept(Records records) {
         bytes += records.sizeInBytes();

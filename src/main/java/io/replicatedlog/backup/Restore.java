@@ -1,15 +1,21 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.DirectoryDisk;
 import io.replicatedlog.log.Disk;
+import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityFile;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Creates a node's data directory from a backup. The restored log is a new one: it gets a new id when a node becomes
@@ -27,13 +33,19 @@ public final class Restore {
 
     /** Receives the contents before anything is written. */
     @FunctionalInterface
-    public interface Announcement {
-        void of(BackupFile.Content content) throws IOException;
+    interface Announcement {
+        void of(Content content) throws IOException;
     }
 
-    /** Like {@link #run(Path, Path, Announcement)}, without an announcement. */
-    public static BackupFile.Content run(Path file, Path directory) throws IOException {
-        return run(file, directory, content -> {});
+    /** Passes the records of a backup on, and returns its contents. */
+    @FunctionalInterface
+    private interface Source {
+        Content readInto(Filling filling) throws IOException;
+    }
+
+    /** Like {@link #run(Path, Path, Announcement, Consumer)}, without an announcement and without progress. */
+    public static Content run(Path file, Path directory) throws IOException {
+        return run(file, directory, content -> {}, records -> {});
     }
 
     /**
@@ -46,20 +58,49 @@ public final class Restore {
      * @throws IOException if the file cannot be read, or the directory is not empty or cannot be written; everything
      *     that was stored is deleted again
      */
-    public static BackupFile.Content run(Path file, Path directory, Announcement announcement) throws IOException {
-        BackupFile.Content content = BackupFile.finished(file, records -> {});
+    static Content run(Path file, Path directory, Announcement announcement, Consumer<Records> progress)
+            throws IOException {
+        Content content = BackupFile.finished(file, records -> {});
+        return run(directory, progress, filling -> {
+            announcement.of(content);
+            BackupFile.finished(file, records -> {
+                if (records.first() < content.end()) { // later records are from an interrupted transfer
+                    filling.append(content, records);
+                }
+            });
+            return content;
+        });
+    }
+
+    /** Restores a stream, which can be read only once, and must end with a finished part. Fails as for a file. */
+    static Content run(InputStream in, Path directory, Consumer<Records> progress) throws IOException {
+        return run(directory, progress, filling -> {
+            BackupReader[] reader = new BackupReader[1];
+            reader[0] = new BackupReader(
+                    in,
+                    Optional.empty(),
+                    records -> filling.append(reader[0].content().orElseThrow(), records),
+                    OutputStream.nullOutputStream());
+            return reader[0].readWhole();
+        });
+    }
+
+    private static Content run(Path directory, Consumer<Records> progress, Source source) throws IOException {
+        OwnerOnly.createDirectory(directory);
         try (Disk disk = new DirectoryDisk(directory)) {
             requireEmpty(disk);
-            announcement.of(content);
             try {
-                fill(disk, file, content);
+                Content content = fill(disk, progress, source);
+                for (String name : disk.list()) {
+                    OwnerOnly.restrict(directory.resolve(name));
+                }
+                return content;
             } catch (ReplicatedLogException e) {
                 throw delete(disk, new IOException(e.getMessage(), e));
             } catch (IOException e) {
                 throw delete(disk, e);
             }
         }
-        return content;
     }
 
     private static void requireEmpty(Disk disk) throws IOException {
@@ -76,34 +117,58 @@ public final class Restore {
         return DirectoryDisk.isLock(name) || name.equals("lost+found"); // a new ext4 file system has this directory
     }
 
-    private static void fill(Disk disk, Path file, BackupFile.Content content) throws IOException {
-        int[] recordVersion = {1};
+    private static Content fill(Disk disk, Consumer<Records> progress, Source source) throws IOException {
+        Content content;
+        Filling filling;
         try (SegmentedLog log = new SegmentedLog(disk, LIMITS)) {
             log.failure().ifPresent(failure -> {
                 throw failure;
             });
-            log.resetTo(content.start(), content.startEpoch(), content.start());
-            long[] unforced = {0};
-            ProgressLines progress = ProgressLines.of("Restoring");
-            BackupFile.finished(file, records -> {
-                if (records.first() >= content.end()) {
-                    return; // from an interrupted transfer
-                }
-                log.append(records);
-                recordVersion[0] = Math.max(recordVersion[0], records.version());
-                progress.accept(records);
-                unforced[0] += records.sizeInBytes();
-                if (unforced[0] >= FORCE_BYTES) {
-                    log.force();
-                    unforced[0] = 0;
-                }
-            });
+            filling = new Filling(log, progress);
+            content = source.readInto(filling);
+            filling.begin(content);
             log.force();
         }
         IdentityFile.create(
                 disk,
                 Identity.restored(UUID.randomUUID(), content.end(), content.lastEpoch())
-                        .withRecords(recordVersion[0]));
+                        .withRecords(filling.recordVersion));
+        return content;
+    }
+
+    /** An empty log that receives the records of a backup. */
+    private static final class Filling {
+
+        private final SegmentedLog log;
+        private final Consumer<Records> progress;
+        private boolean hasBegun;
+        private int recordVersion = 1;
+        private long unforcedBytes;
+
+        Filling(SegmentedLog log, Consumer<Records> progress) {
+            this.log = log;
+            this.progress = progress;
+        }
+
+        /** Moves the start of the log to that of the backup, once. */
+        void begin(Content content) {
+            if (!hasBegun) {
+                log.resetTo(content.start(), content.startEpoch(), content.start());
+                hasBegun = true;
+            }
+        }
+
+        void append(Content content, Records records) {
+            begin(content);
+            log.append(records);
+            recordVersion = Math.max(recordVersion, records.version());
+            progress.accept(records);
+            unforcedBytes += records.sizeInBytes();
+            if (unforcedBytes >= FORCE_BYTES) {
+                log.force();
+                unforcedBytes = 0;
+            }
+        }
     }
 
     private static IOException delete(Disk disk, IOException cause) {

@@ -1,0 +1,193 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import jakarta.json.Json;
+import jakarta.json.JsonException;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonReaderFactory;
+import jakarta.json.JsonValue;
+import java.io.StringReader;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+
+/** Requests about the cluster that the Java client does not have. */
+final class AdminCalls {
+
+    static final String CLUSTER = "/api/v1/cluster";
+
+    private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
+    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(5);
+    private static final long PAUSE_MS = 250;
+
+    private final Shell shell;
+    private final Connection connection;
+    private final List<String> nodes;
+    private final HttpClient http;
+    private long progressNanos = System.nanoTime();
+
+    /**
+     * @param status of HTTP; 0 without an answer
+     * @param cause the text for a failure
+     */
+    record Answer(String node, int status, JsonObject body, String cause) {
+
+        boolean isSuccess() {
+            return status / 100 == 2;
+        }
+
+        boolean isTemporary() {
+            return status == 0 || status == 409 || status == 429 || status >= 500;
+        }
+    }
+
+    AdminCalls(Shell shell, Connection connection) {
+        this.shell = shell;
+        this.connection = connection;
+        this.nodes = connection.urls();
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(STATE_TIMEOUT);
+        connection.tls().ifPresent(builder::sslContext);
+        this.http = builder.build();
+    }
+
+    CompletableFuture<Answer> get(String node, String path) {
+        return send(node, "GET", path, "", STATE_TIMEOUT);
+    }
+
+    /** Asks all given nodes for their states at once. Returns as soon as one answer is enough, with that answer alone. */
+    List<Answer> states(Predicate<Answer> isEnough) {
+        List<CompletableFuture<Answer>> calls = nodes.stream().map(node -> get(node, CLUSTER)).toList();
+        CompletableFuture<List<Answer>> result = new CompletableFuture<>();
+        CompletableFuture.allOf(calls.stream()
+                        .map(call -> call.thenAccept(answer -> {
+                            if (isEnough.test(answer)) {
+                                result.complete(List.of(answer));
+                            }
+                        }))
+                        .toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, failure) ->
+                        result.complete(calls.stream().map(CompletableFuture::join).toList()));
+        return result.join();
+    }
+
+    /**
+     * Sends a change, and repeats it until it is done: every change can be repeated. Any node forwards it to the primary.
+     *
+     * @param isDone tests the body of an accepted change
+     * @throws CommandFailure if the change is refused, or not accepted for the time-out. An accepted change may take any
+     *     time, unless the operator has set a time-out
+     */
+    JsonObject change(String method, String path, String body, Predicate<JsonObject> isDone) throws InterruptedException {
+        long limitNanos = connection.timeout().toNanos();
+        long sinceNanos = System.nanoTime();
+        boolean hasAnswered = false;
+        while (true) {
+            List<Answer> answers = round(method, path, body);
+            Answer last = answers.get(answers.size() - 1);
+            if (last.isSuccess() && isDone.test(last.body())) {
+                return last.body();
+            }
+            if (last.isSuccess() && connection.timeoutSeconds == null) {
+                sinceNanos = System.nanoTime();
+            }
+            hasAnswered |= answers.stream().anyMatch(answer -> answer.status() != 0);
+            String cause = last.isSuccess() ? unfinished(last.body()) : cause(answers);
+            boolean isRefused = !last.isSuccess() && !last.isTemporary();
+            if (isRefused || !hasAnswered || System.nanoTime() - sinceNanos > limitNanos) {
+                throw new CommandFailure(cause);
+            }
+            pause(cause);
+        }
+    }
+
+    /** Asks one node after another, until an answer is final. */
+    private List<Answer> round(String method, String path, String body) {
+        List<Answer> answers = new ArrayList<>();
+        for (String node : nodes) {
+            Answer answer = send(node, method, path, body, CHANGE_TIMEOUT).join();
+            answers.add(answer);
+            if (!answer.isTemporary()) {
+                break;
+            }
+        }
+        return answers;
+    }
+
+    private static String unfinished(JsonObject change) {
+        return change.getString("state", "").equals("learner")
+                ? change.getString("url") + " is still a learner; it becomes a member as soon as it holds the log"
+                : "The change is accepted, but a majority has not stored it yet";
+    }
+
+    /** Waits before the next attempt, and shows the reason every few seconds. */
+    void pause(String reason) throws InterruptedException {
+        if (System.nanoTime() - progressNanos > PROGRESS_PERIOD.toNanos()) {
+            progressNanos = System.nanoTime();
+            shell.progress("Waiting: " + reason);
+        }
+        Thread.sleep(PAUSE_MS);
+    }
+
+    /** The cause of the last refusal; without one, why each node did not answer. */
+    static String cause(List<Answer> failures) {
+        return failures.stream()
+                .filter(answer -> answer.status() != 0)
+                .map(Answer::cause)
+                .reduce((earlier, later) -> later)
+                .orElseGet(() -> failures.stream().map(Answer::cause).collect(Collectors.joining("; ")));
+    }
+
+    private CompletableFuture<Answer> send(String node, String method, String path, String body, Duration timeout) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path))
+                .header("Content-Type", "application/json")
+                .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));
+        connection.token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8))
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((response, failure) -> failure == null
+                        ? answer(node, response)
+                        : new Answer(node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " does not answer: " + silence(failure)));
+    }
+
+    private static Answer answer(String node, HttpResponse<String> response) {
+        int status = response.statusCode();
+        String cause = node + " answers with status " + status + (status == 401 ? "; the token is missing or invalid" : "");
+        try (JsonReader reader = READERS.createReader(new StringReader(response.body()))) {
+            JsonObject body = reader.readObject();
+            return new Answer(node, status, body, body.getString("detail", cause));
+        } catch (JsonException e) {
+            return status / 100 == 2
+                    ? new Answer(node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " is not a node: its answer is not JSON")
+                    : new Answer(node, status, JsonValue.EMPTY_JSON_OBJECT, cause);
+        }
+    }
+
+    private static String silence(Throwable failure) {
+        Throwable cause = CommandFailure.unwrap(failure);
+        if (cause instanceof TimeoutException || cause instanceof HttpTimeoutException) {
+            return "time-out";
+        }
+        if (cause instanceof ConnectException) {
+            return "cannot connect";
+        }
+        return CommandFailure.explain(cause) + (cause instanceof SSLException ? " (see --cacert)" : "");
+    }
+}

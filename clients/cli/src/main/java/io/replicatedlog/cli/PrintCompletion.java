@@ -1,0 +1,28 @@
+package io.replicatedlog.cli;
+
+import java.util.concurrent.Callable;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+@Command(name = "completion", description = "Write the completion for bash: source <(replicated-log completion)")
+final class PrintCompletion implements Callable<Integer> {
+
+    private final Shell shell;
+
+    @Spec
+    CommandSpec command;
+
+    PrintCompletion(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() {
+        try (Lines out = new Lines(shell.out(), false)) {
+            out.write(AutoComplete.bash(command.root().name(), command.root().commandLine()));
+        }
+        return 0;
+    }
+}

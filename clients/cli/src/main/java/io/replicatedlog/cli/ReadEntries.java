@@ -1,0 +1,138 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Feed;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Follower;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "read", description = "Write the committed messages, one on each line.")
+final class ReadEntries implements Callable<Integer> {
+
+    private static final int FIRST_PAGE_ENTRIES = 100;
+    private static final int MAX_PAGE_ENTRIES = 10_000;
+    private static final long PAGE_CHARS = 4L * 1024 * 1024;
+    private static final long FLUSH_PERIOD_MS = 20;
+
+    private final Shell shell;
+
+    @Mixin
+    Connection connection;
+
+    @Parameters(arity = "0..1", paramLabel = "STREAM", description = "A stream, or a prefix like 'order-*'. Default: the whole log.")
+    String streams;
+
+    @Option(names = "--from", paramLabel = "OFFSET", description = "An offset, a bookmark, start or end. Default: start.")
+    String from = "start";
+
+    @Option(names = {"-f", "--follow"}, description = "Wait for new entries, and never end.")
+    boolean isFollowing;
+
+    @Option(names = "--json", description = "Write each entry as a JSON object, with its offset, time and stream.")
+    boolean isJson;
+
+    @Option(names = "--level", paramLabel = "LEVEL", description = "linearizable (default), or committed, which needs no majority.")
+    Level level = Level.LINEARIZABLE;
+
+    /** Until the first entry, a reader from the start expects that older entries are trimmed. */
+    private volatile boolean isAtStart;
+
+    ReadEntries(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException, ExecutionException {
+        if (level == Level.LOCAL) {
+            throw connection.misuse("--level must be linearizable or committed");
+        }
+        try (LogClient log = connection.client().build();
+                Lines out = shell.lines()) {
+            Feed feed;
+            Bookmark first;
+            try {
+                feed = streams == null ? log.feed() : log.feed(streams);
+                first = from.equals("end") ? end(feed, level) : Bookmark.parse(from);
+            } catch (IllegalArgumentException e) {
+                throw connection.misuse(e.getMessage());
+            }
+            if (isFollowing) {
+                end(feed, Level.COMMITTED); // a follower would try a wrong URL for ever
+                follow(feed, first, out);
+            } else {
+                read(feed, first, out);
+            }
+        }
+        return 0;
+    }
+
+    private static Bookmark end(Feed feed, Level level) {
+        return feed.readEnd(level).toCompletableFuture().join().next();
+    }
+
+    /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
+    private void read(Feed feed, Bookmark first, Lines out) {
+        FeedPage page = feed.read(first, FIRST_PAGE_ENTRIES, level).toCompletableFuture().join();
+        long end = page.committed();
+        while (page.next().offset() < end) {
+            CompletableFuture<FeedPage> next = feed.read(page.next(), limitAfter(page), level).toCompletableFuture();
+            page.entries().forEach(entry -> write(entry, out));
+            page = next.join();
+        }
+        page.entries().forEach(entry -> write(entry, out));
+    }
+
+    /** Keeps pages of long messages small. */
+    private static int limitAfter(FeedPage page) {
+        long chars = page.entries().stream().mapToLong(entry -> entry.message().length()).sum();
+        return page.entries().isEmpty()
+                ? FIRST_PAGE_ENTRIES
+                : (int) Math.min(MAX_PAGE_ENTRIES, 1 + PAGE_CHARS * page.entries().size() / (chars + 1));
+    }
+
+    private void follow(Feed feed, Bookmark first, Lines out) throws InterruptedException, ExecutionException {
+        isAtStart = first.offset() < 0;
+        try (Follower follower = feed.follow(first, event -> handle(event, out))) {
+            CompletableFuture<Void> ended = follower.ended().toCompletableFuture();
+            while (!ended.isDone()) {
+                Thread.sleep(FLUSH_PERIOD_MS);
+                out.flush();
+            }
+            ended.get();
+        }
+    }
+
+    private void handle(FeedEvent event, Lines out) {
+        if (event instanceof FeedEvent.Entry entry) {
+            isAtStart = false;
+            write(entry, out);
+        } else if (event instanceof FeedEvent.Trimmed && !isAtStart) {
+            throw new CommandFailure("Entries were trimmed before they were read; continue with --from " + event.bookmark());
+        }
+    }
+
+    private void write(FeedEvent.Entry entry, Lines out) {
+        out.write(isJson ? json(entry) : entry.message());
+    }
+
+    private static String json(FeedEvent.Entry entry) {
+        return JsonLine.of(json -> {
+            json.write("offset", entry.offset())
+                    .write("epoch", entry.epoch())
+                    .write("timestamp", entry.timestamp())
+                    .write("message", entry.message());
+            if (!entry.stream().isEmpty()) {
+                json.write("stream", entry.stream());
+            }
+        });
+    }
+}

@@ -1,0 +1,29 @@
+package io.replicatedlog.cli;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "salvage", description = "Save what is intact in a damaged data directory as a backup, and list what is not.")
+final class SalvageDirectory implements Callable<Integer> {
+
+    private final Shell shell;
+
+    @Parameters(index = "0", paramLabel = "DIRECTORY", description = "Of a stopped node; it is only read.")
+    Path directory;
+
+    @Parameters(index = "1", paramLabel = "FILE", description = "A new file; - for standard output.")
+    String file;
+
+    SalvageDirectory(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        shell.backups(file, Shell.OUT).salvage(directory, file);
+        return 0;
+    }
+}

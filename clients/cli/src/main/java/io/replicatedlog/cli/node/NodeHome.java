@@ -1,0 +1,146 @@
+package io.replicatedlog.cli.node;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/** The directory with one node's copy of the server and its log files. A lock keeps other nodes out. */
+final class NodeHome implements AutoCloseable {
+
+    private static final String SERVER = "wlp/";
+
+    private final Path directory;
+    private final FileChannel lock;
+
+    /** The operator has named exactly this directory; earlier releases kept logs among the server's files there. */
+    private final boolean isOperators;
+
+    private NodeHome(Path directory, FileChannel lock, boolean isOperators) {
+        this.directory = directory;
+        this.lock = lock;
+        this.isOperators = isOperators;
+    }
+
+    /** Takes the directory that is named after the node's port. Nodes with the same port get numbers. */
+    static NodeHome claim(Map<String, String> environment, Path home, Path temporary) throws IOException {
+        String exact = environment.getOrDefault("WLP_JAR_EXTRACT_DIR", "");
+        if (!exact.isEmpty()) {
+            return lock(Path.of(exact), true).orElseThrow(() -> new IOException("Another node uses " + exact));
+        }
+        Path root = root(environment.getOrDefault("WLP_JAR_EXTRACT_ROOT", ""), home, temporary);
+        String port = "on".equals(environment.get("TLS"))
+                ? environment.getOrDefault("HTTPS_PORT", "8443")
+                : environment.getOrDefault("HTTP_PORT", "8080");
+        String name = "node-" + port.replaceAll("\\D", "");
+        Optional<NodeHome> free = lock(root.resolve(name), false);
+        for (int number = 2; free.isEmpty(); number++) {
+            free = lock(root.resolve(name + "-" + number), false);
+        }
+        return free.get();
+    }
+
+    private static Path root(String configured, Path home, Path temporary) throws IOException {
+        if (!configured.isEmpty()) {
+            return Path.of(configured);
+        }
+        if (home.isAbsolute() && Files.isDirectory(home) && Files.isWritable(home)) {
+            return home.resolve(".replicated-log");
+        }
+        // Another user could have created this name, to have its own programs run.
+        Path probe = Files.createTempFile(temporary, "replicated-log", null);
+        Object user = Files.getAttribute(probe, "unix:uid");
+        Files.delete(probe);
+        Path root = temporary.resolve("replicated-log-" + user);
+        Files.createDirectories(root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (!user.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))
+                || !PosixFilePermissions.toString(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS)).endsWith("------")) {
+            throw new IOException(root + " is open to another user");
+        }
+        return root;
+    }
+
+    private static Optional<NodeHome> lock(Path directory, boolean isOperators) throws IOException {
+        Files.createDirectories(directory);
+        FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        if (lock.tryLock() == null) {
+            lock.close();
+            return Optional.empty();
+        }
+        return Optional.of(new NodeHome(directory.toRealPath(), lock, isOperators));
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    Path script() {
+        return directory.resolve(SERVER + "bin/server");
+    }
+
+    /** The directory for the server's own output; empty for its default. */
+    Optional<Path> output() {
+        return isOperators ? Optional.empty() : Optional.of(directory);
+    }
+
+    /** Makes the server's files equal to those in the jar, also after an interrupted start, or one of another version. */
+    void unpack(Path jar) throws IOException {
+        Set<Path> wanted = new HashSet<>();
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            for (ZipEntry entry : Collections.list(zip.entries())) {
+                if (entry.getName().startsWith(SERVER) && !entry.isDirectory()) {
+                    Path file = directory.resolve(entry.getName());
+                    wanted.add(file);
+                    if (!isEqual(file, entry)) {
+                        write(zip, entry, file);
+                    }
+                }
+            }
+        }
+        if (!isOperators) {
+            try (Stream<Path> files = Files.walk(directory.resolve(SERVER))) {
+                for (Path file : files.filter(Files::isRegularFile).filter(file -> !wanted.contains(file)).toList()) {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    private static boolean isEqual(Path file, ZipEntry entry) throws IOException {
+        if (!Files.isRegularFile(file) || Files.size(file) != entry.getSize()) {
+            return false;
+        }
+        try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32())) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return in.getChecksum().getValue() == entry.getCrc();
+        }
+    }
+
+    private static void write(ZipFile zip, ZipEntry entry, Path file) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.deleteIfExists(file);
+        try (InputStream in = zip.getInputStream(entry)) {
+            Files.copy(in, file);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

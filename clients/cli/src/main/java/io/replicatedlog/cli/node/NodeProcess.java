@@ -1,0 +1,99 @@
+package io.replicatedlog.cli.node;
+
+import io.replicatedlog.backup.Backups;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Runs the server as a child process that lives and ends with this one. The server needs a process of its own, because
+ * its heap, its agent and its environment are fixed before Java starts.
+ */
+public final class NodeProcess {
+
+    /** As the node itself reports a directory that it cannot use. */
+    private static final int UNUSABLE_STORAGE = 74;
+
+    /** The statuses of Java after SIGHUP, SIGINT and SIGTERM. */
+    private static final Set<Integer> STOPPED = Set.of(129, 130, 143);
+
+    /**
+     * The shell becomes the server. Its standard input is a pipe from this process, which the system closes however this
+     * process ends; a second shell then kills the server. {@code --clean} is needed because settings select features.
+     */
+    private static final String SCRIPT = """
+            exec 3<&0 </dev/null
+            (trap '' HUP INT TERM; read -r _ <&3; kill -9 $$) >/dev/null 2>&1 &
+            export JVM_ARGS="$2 ${JVM_ARGS-}"
+            exec /bin/sh "$1" run replicated-log --clean 3<&-
+            """;
+
+    /** Guarded by this; {@code null} before the start. */
+    private Process server;
+
+    private NodeProcess() {}
+
+    /** @return the exit status of the node */
+    public static int run() throws InterruptedException {
+        NodeProcess node = new NodeProcess();
+        Thread stop = new Thread(node::stop, "stop-node");
+        Runtime.getRuntime().addShutdownHook(stop);
+        try (NodeHome home = NodeHome.claim(System.getenv(), Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
+            home.unpack(jar());
+            System.out.println("The files of the server are in " + home.directory());
+            return node.start(home).waitFor();
+        } catch (IOException e) {
+            System.err.println("Node stops, the server cannot be unpacked or started: " + Backups.explain(e)
+                    + "; WLP_JAR_EXTRACT_ROOT chooses the directory");
+            return UNUSABLE_STORAGE;
+        } finally {
+            try {
+                Runtime.getRuntime().removeShutdownHook(stop);
+            } catch (IllegalStateException processEnds) {
+                stop.join();
+            }
+        }
+    }
+
+    private static Path jar() throws IOException {
+        try {
+            return Path.of(NodeProcess.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new IOException(e);
+        }
+    }
+
+    private synchronized Process start(NodeHome home) throws IOException {
+        String options = options(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", SCRIPT, "replicated-log", home.script().toString(), options)
+                .inheritIO()
+                .redirectInput(ProcessBuilder.Redirect.PIPE);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().remove("WLP_USER_DIR"); // of another installation of Open Liberty
+        home.output().ifPresent(output -> builder.environment().putIfAbsent("WLP_OUTPUT_DIR", output.toString()));
+        server = builder.start();
+        return server;
+    }
+
+    /** The options of this process that count for the server, quoted for a shell. Two processes cannot share a port. */
+    static String options(List<String> given) {
+        return given.stream()
+                .filter(option -> option.startsWith("-D") || option.startsWith("-X"))
+                .filter(option -> !option.startsWith("-Dcom.sun.management.jmxremote") && !option.startsWith("-Xrunjdwp"))
+                .map(option -> "'" + option.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+
+    private synchronized void stop() {
+        int status = 0;
+        if (server != null) {
+            server.toHandle().destroy(); // Process.destroy would also close the pipe
+            status = server.onExit().join().exitValue();
+        }
+        Runtime.getRuntime().halt(STOPPED.contains(status) ? 0 : status);
+    }
+}

@@ -1,0 +1,2 @@
+/** Runs a node from {@code replicated-log.jar}: unpacks the server, starts it, and ties its process to that of the jar. */
+package io.replicatedlog.cli.node;
