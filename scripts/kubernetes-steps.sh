@@ -17,7 +17,7 @@ fail() { echo "$step: FAILED: $*" >&3; exit 1; }
 node() { echo "http://replicated-log-$1.replicated-log-nodes:8080"; }
 get() { curl -fsS --max-time 20 "$@"; }
 now_ms() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
-program() { kubectl exec -i replicated-log-0 -- env REPLICATEDLOG_URL=$service replicated-log "$@"; }
+program() { timeout 300 kubectl exec -i replicated-log-0 -- env REPLICATEDLOG_URL=$service replicated-log "$@"; }
 rolled_out() { kubectl rollout status statefulset/replicated-log --timeout=10m; }
 pods() { seq 0 $(($(kubectl get statefulset/replicated-log -o 'jsonpath={.spec.replicas}') - 1)); }
 
