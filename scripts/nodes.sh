@@ -37,13 +37,24 @@ nodes() {
   for number in $numbers; do echo "node$number"; done
 }
 
+# of_process stat|args PID: the state or the command line of a process; nothing if it is hidden. Small images of Linux have no ps.
+of_process() {
+  if command -v ps >/dev/null; then
+    ps -ww -p "$2" -o "$1="
+  elif [ "$1" = stat ]; then
+    sed 's/.*) //' "/proc/$2/stat"
+  else
+    tr '\0' ' ' <"/proc/$2/cmdline"
+  fi
+} 2>/dev/null
+
 # is_alive PID: succeeds if the process exists. `kill -0` alone is not enough, because it fails for another user's process.
 is_alive() {
-  case $(ps -p "$1" -o stat= 2>/dev/null) in
+  case $(of_process stat "$1") in
     Z*) return 1 ;;
     ?*) return 0 ;;
   esac
-  [[ $(LC_ALL=C; kill -0 "$1" 2>&1) == *"not permitted"* ]] # some systems hide other users' processes from ps
+  kill -0 "$1" 2>/dev/null || [[ $(LC_ALL=C; kill -0 "$1" 2>&1) == *"not permitted"* ]] # some systems hide other users' processes
 }
 
 # owner_of PID: the name of the user who runs this process
@@ -58,7 +69,7 @@ owner_of() {
 pid_of() {
   local pid
   pid=$(cat "$cluster/$1/pid" 2>/dev/null) || return 0
-  case $(ps -ww -p "$pid" -o args= 2>/dev/null) in
+  case $(of_process args "$pid") in
     */wlp/bin/*replicated-log*) echo "$pid" ;;
     *cluster\ up* | *cluster\ start* | *cluster\ add*) echo "$pid" ;; # started by launch; becomes the server
     '') ! is_alive "$pid" || echo "$pid" ;; # hidden from ps: perhaps a node

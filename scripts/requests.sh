@@ -29,25 +29,19 @@ node_at() {
 
 port_is_open() { (exec 3<>"/dev/tcp/$at/$1") 2>/dev/null; }
 
-# call SECONDS PORT METHOD PATH [JSON]: the answer's status line, headers and body. TOKEN, if set, must be exported.
-call() {
-  # shellcheck disable=SC2016 # the inner shell expands them
-  timeout "$1" bash -c '
-    exec 3<>"/dev/tcp/$0/$1" || exit 1
-    printf "%s %s HTTP/1.0\r\nHost: localhost\r\n%bContent-Type: application/json\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s" \
-      "$2" "$3" "${TOKEN:+Authorization: Bearer $TOKEN\r\n}" "${#4}" "$4" >&3
-    cat <&3' "$at" "$2" "$3" "$4" "${5-}" 2>/dev/null
+# get PORT PATH: the answer's status line, headers and body. The token is no argument, because other users can see those.
+get() {
+  curl -q --silent --include --globoff --noproxy '*' --max-time "$answer_seconds" --config - "http://$in_url:$1$2" \
+    <<<"${TOKEN:+header = \"Authorization: Bearer $TOKEN\"}"
 }
 
-get() { call "$answer_seconds" "$1" GET "$2"; }
-
 # storage_failure PORT: the failure of the node's storage, if any: the only reason in an answer of /health/ready
-storage_failure() { get "$1" /health/ready | sed -n 's/.*"reason":"\(\([^"\\]\|\\.\)*\)".*/\1/p'; }
+storage_failure() { get "$1" /health/ready | sed -nE 's/.*"reason":"(([^"\\]|\\.)*)".*/\1/p'; }
 
 is_ready() { get "$1" /health/ready | head -n 1 | grep -q ' 200 '; }
 
 # field NAME: the value of the first member of this name in the JSON on standard input; enough for numbers and plain text
-field() { grep -o "\"$1\":\(\"[^\"]*\"\|[^\",}]*\)" | head -n 1 | sed 's/^[^:]*://; s/"//g'; }
+field() { grep -oE "\"$1\":(\"[^\"]*\"|[^\",}]*)" | head -n 1 | sed 's/^[^:]*://; s/"//g'; }
 
 # acknowledged NODE: the offset up to which the node matches the primary, from the primary's state on standard input
 acknowledged() { sed 's/.*"secondaries"://' | tr '{' '\n' | grep -F "\"url\":\"$(urls_of "$1")\"" | field acknowledged; }
@@ -86,35 +80,25 @@ waits_for() {
   echo "Waiting: $1" >&2
 }
 
-# running [NODE]: a running node, if possible not NODE. Every node forwards commands to the primary.
+# running [NODE]: the plain URLs of the running nodes, comma-separated; that of NODE is the last
 running() {
-  local node last=
-  for node in $(nodes); do
-    [ -n "$(pid_of "$node")" ] || continue
-    [ "$node" = "${1-}" ] || { echo "$node"; return; }
-    last=$node
-  done
-  echo "$last"
+  local node
+  for node in $(nodes | grep -vx -- "${1-}") ${1-}; do
+    [ -z "$(pid_of "$node")" ] || echo "http://$in_url:$(port_of "$node")"
+  done | paste -sd , -
 }
 
-# insist NODE METHOD PATH [JSON]: sends a request about NODE to another node, and repeats it while the answer is 409 or 429: on a busy
-# machine a new node answers the others late. Sets "status" (of HTTP; empty without an answer), and "why" if it fails.
-insist() {
-  local answer asked told=$((SECONDS + 5)) deadline=$((SECONDS + patience_seconds))
-  while asked=$(running "$1"); [ -n "$asked" ]; do
-    answer=$(call 30 "$(port_of "$asked")" "$2" "$3" "${4-}")
-    status=$(sed -n '1s/^[^ ]* \([0-9]*\).*/\1/p' <<<"$answer")
-    why=$(field detail <<<"$answer")
-    why=${why:-"$asked does not answer"}
-    case $status in
-      2??) return 0 ;;
-      4??) [ "$status" = 409 ] || [ "$status" = 429 ] || return 1 ;;
-    esac
-    ((SECONDS < deadline)) || return 1
-    waits_for "$why"
-    sleep 0.5
-  done
-  why="no node is running"
+# program ARGUMENT…: runs replicated-log from the classes of the build
+program() {
+  local classes=$project/target/classes:$project/clients/cli/target/classes:$project/clients/java/target/classes
+  LC_ALL=C.UTF-8 LANGUAGE=en REPLICATEDLOG_TOKEN=${TOKEN-} "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 \
+    -cp "$classes:$project/clients/cli/target/lib/*" io.replicatedlog.cli.Main "$@"
+}
+
+# change NODE COMMAND…: runs a command of the program about NODE. Sets "why" if it fails.
+change() {
+  why=$(program "${@:2}" --url "$(running "$1")" --timeout "$patience_seconds" "$(urls_of "$1")" 2>&1) && return
+  why=${why#replicated-log: }
   return 1
 }
 

@@ -457,8 +457,7 @@
                       <arg line="package replicated-log --include=minify"/>
                       <arg value="--archive=${work}/minified.zip"/>
                     </exec>
-                    <!-- Without compression, commands start sooner; the server's files are archives already. -->
-                    <jar destfile="${jar}" compress="false" duplicate="preserve">
+                    <jar destfile="${jar}" duplicate="preserve">
                       <manifest>
                         <attribute name="Main-Class" value="io.replicatedlog.cli.Main"/>
                       </manifest>

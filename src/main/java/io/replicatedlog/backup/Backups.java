@@ -150,12 +150,11 @@ public record Backups(
         long leftOut = Files.size(file) - content.soundBytes();
         if (leftOut > 0) {
             long end = BackupFile.read(file, records -> {}).map(Content::end).orElse(content.end());
-            notes.accept(
-                    "The last transfer into " + file + " was interrupted: its " + leftOut + " bytes after byte "
-                            + content.soundBytes() + " are ignored"
-                            + (end > content.end()
-                                    ? ", with the entries from offset " + content.end() + " to before " + end
-                                    : ""));
+            notes.accept("The last transfer into " + file + " was interrupted: its " + leftOut + " bytes after byte "
+                    + content.soundBytes() + " are ignored"
+                    + (end > content.end()
+                            ? ", with the entries from offset " + content.end() + " to before " + end
+                            : ""));
         }
     }
 

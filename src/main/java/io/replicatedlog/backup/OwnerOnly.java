@@ -36,7 +36,9 @@ final class OwnerOnly {
 
     private static FileAttribute<?>[] attributes(Path path, String permissions) {
         return hasPermissions(path)
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))}
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
+                }
                 : new FileAttribute<?>[0];
     }
 

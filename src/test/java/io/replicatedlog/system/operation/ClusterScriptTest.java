@@ -47,6 +47,8 @@ class ClusterScriptTest {
     private static final List<String> AS_NOBODY =
             List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--");
 
+    private static final List<String> BUILT = List.of("target/classes", "clients/java/target", "clients/cli/target");
+
     @TempDir
     private Path directory;
 
@@ -70,9 +72,12 @@ class ClusterScriptTest {
         Files.createDirectories(checkout.resolve("src/main"));
         write("pom.xml", "");
         write("server/pom.xml", "");
-        Path target = Files.createDirectory(checkout.resolve("target"));
-        Files.createSymbolicLink(
-                target.resolve("classes"), Path.of("target/classes").toAbsolutePath());
+        Files.createDirectories(checkout.resolve("clients/java/src/main"));
+        Files.createDirectories(checkout.resolve("clients/cli/src/main"));
+        Files.createDirectory(checkout.resolve("target"));
+        for (String built : BUILT) {
+            Files.createSymbolicLink(checkout.resolve(built), Path.of(built).toAbsolutePath());
+        }
         Path server = write("target/liberty/wlp/bin/server", """
                 #!/bin/bash
                 echo "without agent: $WLP_SKIP_BOOTSTRAP_AGENT; arguments: $JVM_ARGS"
@@ -99,7 +104,9 @@ class ClusterScriptTest {
 
     @AfterEach
     void down() throws Exception {
-        Files.delete(checkout.resolve("target/classes"));
+        for (String built : BUILT) {
+            Files.delete(checkout.resolve(built));
+        }
         try {
             assertThat(run("down").status()).isZero();
         } finally { // a script that has lost a node leaves it running
@@ -246,6 +253,22 @@ class ClusterScriptTest {
 
         environment.remove("PATH");
         assertThat(run("status").output()).containsPattern("node1 +PRIMARY .* up ");
+    }
+
+    @Test
+    void shouldJudgeNodesWithoutPsAndTimeout() throws Exception {
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        Command.run("bash", "-c", "ln -s /usr/bin/* \"$0\" && cd \"$0\" && rm -f ps timeout", bin.toString());
+        environment.put("PATH", bin.toString());
+
+        assertThat(run("up", "0").status()).isZero();
+        assertThat(run("status").output()).containsPattern("node1 +PRIMARY .* up ");
+        assertThat(run("down").output()).contains("node1 has stopped");
+
+        write("target/cluster/node1/pid", Long.toString(ProcessHandle.current().pid()));
+        String status = run("status").output();
+        Files.delete(checkout.resolve("target/cluster/node1/pid"));
+        assertThat(status).as("another program has the id").containsPattern("node1 .* stopped");
     }
 
     @Test

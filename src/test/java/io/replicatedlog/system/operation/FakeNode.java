@@ -23,7 +23,7 @@ final class FakeNode {
 
     private static final String STATE = """
             {"role":"PRIMARY","mode":"READ_WRITE","leadership":[{"at":"2026-01-01T00:00:00Z","epoch":1,"primary":"%s"}],\
-            "end":0,"state":"member"}""";
+            "end":0}""";
 
     /** A directory; the file with the number of a node's port replaces that node's state. */
     static final String STATES = "FAKE_STATES";
@@ -51,7 +51,8 @@ final class FakeNode {
     private void change(HttpExchange exchange) throws IOException {
         String refusal = refusals.poll();
         if (refusal == null || refusal.isEmpty()) {
-            answer(exchange, 200, "{}");
+            String state = exchange.getRequestMethod().equals("DELETE") ? "removed" : "member";
+            answer(exchange, 200, "{\"state\":\"" + state + "\",\"done\":true}");
         } else {
             answer(exchange, Integer.parseInt(refusal), "{\"detail\":\"refused with " + refusal + "\"}");
         }

@@ -32,7 +32,7 @@ final class AdminCalls {
     static final String CLUSTER = "/api/v1/cluster";
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
-    private static final Duration STATE_TIMEOUT = Duration.ofSeconds(5);
+    private static final int STATE_TIMEOUT_SECONDS = 5;
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(5);
     private static final long PAUSE_MS = 250;
@@ -62,19 +62,21 @@ final class AdminCalls {
         this.shell = shell;
         this.connection = connection;
         this.nodes = connection.urls();
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(STATE_TIMEOUT);
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(STATE_TIMEOUT_SECONDS));
         connection.tls().ifPresent(builder::sslContext);
         this.http = builder.build();
     }
 
     CompletableFuture<Answer> get(String node, String path) {
-        return send(node, "GET", path, "", STATE_TIMEOUT);
+        return send(node, "GET", path, "", connection.timeout(STATE_TIMEOUT_SECONDS));
     }
 
     /** Asks all given nodes for their states at once. Returns as soon as one answer is enough, with that answer alone. */
     List<Answer> states(Predicate<Answer> isEnough) {
-        List<CompletableFuture<Answer>> calls = nodes.stream().map(node -> get(node, CLUSTER)).toList();
+        List<CompletableFuture<Answer>> calls =
+                nodes.stream().map(node -> get(node, CLUSTER)).toList();
         CompletableFuture<List<Answer>> result = new CompletableFuture<>();
         CompletableFuture.allOf(calls.stream()
                         .map(call -> call.thenAccept(answer -> {
@@ -83,8 +85,8 @@ final class AdminCalls {
                             }
                         }))
                         .toArray(CompletableFuture<?>[]::new))
-                .whenComplete((all, failure) ->
-                        result.complete(calls.stream().map(CompletableFuture::join).toList()));
+                .whenComplete((all, failure) -> result.complete(
+                        calls.stream().map(CompletableFuture::join).toList()));
         return result.join();
     }
 
@@ -95,7 +97,8 @@ final class AdminCalls {
      * @throws CommandFailure if the change is refused, or not accepted for the time-out. An accepted change may take any
      *     time, unless the operator has set a time-out
      */
-    JsonObject change(String method, String path, String body, Predicate<JsonObject> isDone) throws InterruptedException {
+    JsonObject change(String method, String path, String body, Predicate<JsonObject> isDone)
+            throws InterruptedException {
         long limitNanos = connection.timeout().toNanos();
         long sinceNanos = System.nanoTime();
         boolean hasAnswered = false;
@@ -158,18 +161,24 @@ final class AdminCalls {
     private CompletableFuture<Answer> send(String node, String method, String path, String body, Duration timeout) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path))
                 .header("Content-Type", "application/json")
-                .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));
+                .method(
+                        method,
+                        body.isEmpty()
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofString(body));
         connection.token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
         return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8))
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((response, failure) -> failure == null
                         ? answer(node, response)
-                        : new Answer(node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " does not answer: " + silence(failure)));
+                        : new Answer(
+                                node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " does not answer: " + silence(failure)));
     }
 
     private static Answer answer(String node, HttpResponse<String> response) {
         int status = response.statusCode();
-        String cause = node + " answers with status " + status + (status == 401 ? "; the token is missing or invalid" : "");
+        String cause =
+                node + " answers with status " + status + (status == 401 ? "; the token is missing or invalid" : "");
         try (JsonReader reader = READERS.createReader(new StringReader(response.body()))) {
             JsonObject body = reader.readObject();
             return new Answer(node, status, body, body.getString("detail", cause));

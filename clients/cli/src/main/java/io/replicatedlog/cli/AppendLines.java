@@ -28,10 +28,16 @@ final class AppendLines implements Callable<Integer> {
     @Parameters(arity = "0..1", paramLabel = "STREAM", description = "The stream of the entries. Default: none.")
     String stream;
 
-    @Option(names = "-w", paramLabel = "NODES", description = "How many nodes must store a line: majority, all or a number.")
+    @Option(
+            names = "-w",
+            paramLabel = "NODES",
+            description = "How many nodes must store a line: majority, all or a number.")
     String w;
 
-    @Option(names = "--max-line-bytes", paramLabel = "BYTES", description = "The nodes' limit for a message. Default: 1048576.")
+    @Option(
+            names = "--max-line-bytes",
+            paramLabel = "BYTES",
+            description = "The nodes' limit for a message. Default: 1048576.")
     int maxLineBytes = 1024 * 1024;
 
     AppendLines(Shell shell) {

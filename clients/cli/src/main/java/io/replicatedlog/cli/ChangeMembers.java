@@ -33,7 +33,11 @@ final class ChangeMembers {
             throws InterruptedException {
         String url = connection.url(node);
         new AdminCalls(shell, connection)
-                .change("DELETE", NODES + "?url=" + URLEncoder.encode(url, UTF_8), "", change -> isDone(change, "removed"));
+                .change(
+                        "DELETE",
+                        NODES + "?url=" + URLEncoder.encode(url, UTF_8),
+                        "",
+                        change -> isDone(change, "removed"));
         shell.print(url + " is removed");
     }
 

@@ -50,7 +50,8 @@ final class Connection {
     @Option(
             names = "--token-file",
             paramLabel = "FILE",
-            description = "A file with the token. Default: REPLICATEDLOG_TOKEN_FILE, or the token in REPLICATEDLOG_TOKEN.")
+            description =
+                    "A file with the token. Default: REPLICATEDLOG_TOKEN_FILE, or the token in REPLICATEDLOG_TOKEN.")
     Path tokenFile;
 
     @Option(
@@ -62,7 +63,7 @@ final class Connection {
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "How long a request is repeated. Default: 30; for append 120.")
+            description = "How long a request is repeated. Default: 30; for append 120; for the state of a node 5.")
     Integer timeoutSeconds;
 
     Connection(Shell shell) {
@@ -116,7 +117,8 @@ final class Connection {
                 .or(() -> shell.variable("REPLICATEDLOG_TOKEN"))
                 .map(text -> text.replace("\uFEFF", "").strip());
         if (token.filter(text -> !text.matches("\\p{Graph}+")).isPresent()) {
-            throw new CommandFailure("The token is empty, or contains a space, a line break or a character outside of ASCII");
+            throw new CommandFailure(
+                    "The token is empty, or contains a space, a line break or a character outside of ASCII");
         }
         return token;
     }
@@ -131,7 +133,8 @@ final class Connection {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
-            for (Certificate certificate : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+            for (Certificate certificate :
+                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
                 store.setCertificateEntry("authority" + store.size(), certificate);
             }
             if (store.size() == 0) {

@@ -39,7 +39,9 @@ final class InputLines {
         boolean hasEnd = gather();
         byte[] bytes = line.toByteArray();
         int mark = BYTE_ORDER_MARK.length;
-        int from = number == 1 && bytes.length >= mark && Arrays.equals(bytes, 0, mark, BYTE_ORDER_MARK, 0, mark) ? mark : 0;
+        int from = number == 1 && bytes.length >= mark && Arrays.equals(bytes, 0, mark, BYTE_ORDER_MARK, 0, mark)
+                ? mark
+                : 0;
         if (!hasEnd && bytes.length == from) {
             return null;
         }

@@ -51,10 +51,13 @@ final class ListStreams implements Callable<Integer> {
     }
 
     private List<StreamInfo> page(LogClient log, String after) {
-        return log.streams(prefix.replaceFirst("\\*$", ""), after, PAGE_STREAMS).toCompletableFuture().join();
+        return log.streams(prefix.replaceFirst("\\*$", ""), after, PAGE_STREAMS)
+                .toCompletableFuture()
+                .join();
     }
 
     private static String json(StreamInfo stream) {
-        return JsonLine.of(json -> json.write("name", stream.name()).write("first", stream.first()).write("last", stream.last()));
+        return JsonLine.of(json ->
+                json.write("name", stream.name()).write("first", stream.first()).write("last", stream.last()));
     }
 }

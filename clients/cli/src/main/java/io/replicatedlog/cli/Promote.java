@@ -24,7 +24,11 @@ final class Promote implements Callable<Integer> {
     public Integer call() throws InterruptedException {
         String url = connection.url(node);
         new AdminCalls(shell, connection)
-                .change("POST", AdminCalls.CLUSTER + "/primary", JsonLine.of(json -> json.write("node", url)), any -> true);
+                .change(
+                        "POST",
+                        AdminCalls.CLUSTER + "/primary",
+                        JsonLine.of(json -> json.write("node", url)),
+                        any -> true);
         shell.print(url + " is the primary");
         return 0;
     }

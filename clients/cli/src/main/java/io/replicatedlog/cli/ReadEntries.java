@@ -28,19 +28,30 @@ final class ReadEntries implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(arity = "0..1", paramLabel = "STREAM", description = "A stream, or a prefix like 'order-*'. Default: the whole log.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "STREAM",
+            description = "A stream, or a prefix like 'order-*'. Default: the whole log.")
     String streams;
 
-    @Option(names = "--from", paramLabel = "OFFSET", description = "An offset, a bookmark, start or end. Default: start.")
+    @Option(
+            names = "--from",
+            paramLabel = "OFFSET",
+            description = "An offset, a bookmark, start or end. Default: start.")
     String from = "start";
 
-    @Option(names = {"-f", "--follow"}, description = "Wait for new entries, and never end.")
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Wait for new entries, and never end.")
     boolean isFollowing;
 
     @Option(names = "--json", description = "Write each entry as a JSON object, with its offset, time and stream.")
     boolean isJson;
 
-    @Option(names = "--level", paramLabel = "LEVEL", description = "linearizable (default), or committed, which needs no majority.")
+    @Option(
+            names = "--level",
+            paramLabel = "LEVEL",
+            description = "linearizable (default), or committed, which needs no majority.")
     Level level = Level.LINEARIZABLE;
 
     /** Until the first entry, a reader from the start expects that older entries are trimmed. */
@@ -81,10 +92,13 @@ final class ReadEntries implements Callable<Integer> {
 
     /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
     private void read(Feed feed, Bookmark first, Lines out) {
-        FeedPage page = feed.read(first, FIRST_PAGE_ENTRIES, level).toCompletableFuture().join();
+        FeedPage page = feed.read(first, FIRST_PAGE_ENTRIES, level)
+                .toCompletableFuture()
+                .join();
         long end = page.committed();
         while (page.next().offset() < end) {
-            CompletableFuture<FeedPage> next = feed.read(page.next(), limitAfter(page), level).toCompletableFuture();
+            CompletableFuture<FeedPage> next =
+                    feed.read(page.next(), limitAfter(page), level).toCompletableFuture();
             page.entries().forEach(entry -> write(entry, out));
             page = next.join();
         }
@@ -93,10 +107,13 @@ final class ReadEntries implements Callable<Integer> {
 
     /** Keeps pages of long messages small. */
     private static int limitAfter(FeedPage page) {
-        long chars = page.entries().stream().mapToLong(entry -> entry.message().length()).sum();
+        long chars = page.entries().stream()
+                .mapToLong(entry -> entry.message().length())
+                .sum();
         return page.entries().isEmpty()
                 ? FIRST_PAGE_ENTRIES
-                : (int) Math.min(MAX_PAGE_ENTRIES, 1 + PAGE_CHARS * page.entries().size() / (chars + 1));
+                : (int) Math.min(
+                        MAX_PAGE_ENTRIES, 1 + PAGE_CHARS * page.entries().size() / (chars + 1));
     }
 
     private void follow(Feed feed, Bookmark first, Lines out) throws InterruptedException, ExecutionException {
@@ -116,7 +133,8 @@ final class ReadEntries implements Callable<Integer> {
             isAtStart = false;
             write(entry, out);
         } else if (event instanceof FeedEvent.Trimmed && !isAtStart) {
-            throw new CommandFailure("Entries were trimmed before they were read; continue with --from " + event.bookmark());
+            throw new CommandFailure(
+                    "Entries were trimmed before they were read; continue with --from " + event.bookmark());
         }
     }
 

@@ -23,7 +23,8 @@ final class RestoreBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        shell.backups(file, Shell.IN).restore(file, directory, shell.environment().get("REPLICATEDLOG_RETENTION_MS"));
+        shell.backups(file, Shell.IN)
+                .restore(file, directory, shell.environment().get("REPLICATEDLOG_RETENTION_MS"));
         return 0;
     }
 }

@@ -6,7 +6,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "salvage", description = "Save what is intact in a damaged data directory as a backup, and list what is not.")
+@Command(
+        name = "salvage",
+        description = "Save what is intact in a damaged data directory as a backup, and list what is not.")
 final class SalvageDirectory implements Callable<Integer> {
 
     private final Shell shell;

@@ -25,7 +25,10 @@ final class SaveBackup implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "The backup; - for standard output.")
     String file;
 
-    @Option(names = "--level", paramLabel = "LEVEL", description = "linearizable (default), or committed, which needs no majority.")
+    @Option(
+            names = "--level",
+            paramLabel = "LEVEL",
+            description = "linearizable (default), or committed, which needs no majority.")
     Level level = Level.LINEARIZABLE;
 
     SaveBackup(Shell shell) {
@@ -50,7 +53,8 @@ final class SaveBackup implements Callable<Integer> {
                 .states(answer -> answer.body().getString("mode", "").equals("READ_WRITE"));
         return answers.stream()
                 .filter(answer -> answer.isSuccess() && answer.body().containsKey("committed"))
-                .max(Comparator.comparing(answer -> answer.body().getJsonNumber("committed").longValue()))
+                .max(Comparator.comparing(
+                        answer -> answer.body().getJsonNumber("committed").longValue()))
                 .orElseThrow(() -> new CommandFailure(AdminCalls.cause(answers)))
                 .node();
     }

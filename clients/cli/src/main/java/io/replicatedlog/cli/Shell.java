@@ -39,7 +39,13 @@ record Shell(
     /** Java can test only input and output together. */
     private static boolean isTerminalOfProcess(int stream) {
         try {
-            return new ProcessBuilder("/bin/sh", "-c", "test -t " + stream).inheritIO().start().onExit().join().exitValue() == 0;
+            return new ProcessBuilder("/bin/sh", "-c", "test -t " + stream)
+                            .inheritIO()
+                            .start()
+                            .onExit()
+                            .join()
+                            .exitValue()
+                    == 0;
         } catch (IOException e) {
             return System.console() != null;
         }

@@ -56,7 +56,8 @@ final class ShowStatus implements Callable<Integer> {
         List<AdminCalls.Answer> answers = calls.states(ShowStatus::acceptsAppends);
         AdminCalls.Answer newest = answers.stream()
                 .filter(answer -> answer.isSuccess() && answer.body().containsKey("role"))
-                .max(Comparator.comparing((AdminCalls.Answer answer) -> answer.body().getInt("epoch", 0))
+                .max(Comparator.comparing(
+                                (AdminCalls.Answer answer) -> answer.body().getInt("epoch", 0))
                         .thenComparing(ShowStatus::isPrimary))
                 .orElseThrow(() -> new CommandFailure(AdminCalls.cause(answers)));
         String primary = newest.body().getString("primary", "");
@@ -96,7 +97,13 @@ final class ShowStatus implements Callable<Integer> {
         Table table = new Table("NODE", "ROLE", "HEALTH", "END", "LAG", "PROBLEM");
         String self = text(state, "url");
         String failure = state.get("storage") instanceof JsonObject storage ? storage.getString("failure", "") : "";
-        table.add(self, word(state, "role"), failure.isEmpty() ? "healthy" : "failed", text(state, "end"), text(state, "lag"), failure);
+        table.add(
+                self,
+                word(state, "role"),
+                failure.isEmpty() ? "healthy" : "failed",
+                text(state, "end"),
+                text(state, "lag"),
+                failure);
         if (state.getString("role").equals("PRIMARY")) {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
                 table.add(
@@ -110,7 +117,8 @@ final class ShowStatus implements Callable<Integer> {
         } else {
             state.getJsonArray("members").getValuesAs(JsonString::getString).stream()
                     .filter(url -> !url.equals(self))
-                    .forEach(url -> table.add(url, url.equals(text(state, "primary")) ? "primary" : "-", "-", "-", "-"));
+                    .forEach(
+                            url -> table.add(url, url.equals(text(state, "primary")) ? "primary" : "-", "-", "-", "-"));
         }
         return table;
     }
@@ -121,6 +129,8 @@ final class ShowStatus implements Callable<Integer> {
 
     private static String text(JsonObject object, String name) {
         JsonValue value = object.getOrDefault(name, JsonValue.NULL);
-        return value instanceof JsonString string ? string.getString() : value.equals(JsonValue.NULL) ? "-" : value.toString();
+        return value instanceof JsonString string
+                ? string.getString()
+                : value.equals(JsonValue.NULL) ? "-" : value.toString();
     }
 }

@@ -24,12 +24,14 @@ final class Table {
     void writeTo(Lines out) {
         Map<Integer, Integer> widths = new HashMap<>();
         for (List<String> row : rows) {
-            IntStream.range(0, row.size()).forEach(i -> widths.merge(i, row.get(i).length(), Math::max));
+            IntStream.range(0, row.size())
+                    .forEach(i -> widths.merge(i, row.get(i).length(), Math::max));
         }
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();
             for (int i = 0; i < row.size(); i++) {
-                line.append(row.get(i)).append(" ".repeat(widths.get(i) - row.get(i).length() + 2));
+                line.append(row.get(i))
+                        .append(" ".repeat(widths.get(i) - row.get(i).length() + 2));
             }
             out.write(line.toString().stripTrailing());
         }

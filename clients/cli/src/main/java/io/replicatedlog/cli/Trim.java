@@ -29,7 +29,8 @@ final class Trim implements Callable<Integer> {
             throw connection.misuse("OFFSET must be at least 0");
         }
         AdminCalls calls = new AdminCalls(shell, connection);
-        long start = start(calls.change("POST", "/api/v1/trim", JsonLine.of(json -> json.write("before", before)), any -> true));
+        long start = start(
+                calls.change("POST", "/api/v1/trim", JsonLine.of(json -> json.write("before", before)), any -> true));
         awaitSecondaries(calls, start);
         shell.print("The log starts at offset " + start);
         return 0;
@@ -42,11 +43,13 @@ final class Trim implements Callable<Integer> {
                 && start(answer.body()) < start;
         long deadlineNanos = System.nanoTime() + connection.timeout().toNanos();
         while (true) {
-            Optional<AdminCalls.Answer> late = calls.states(lags).stream().filter(lags).findFirst();
+            Optional<AdminCalls.Answer> late =
+                    calls.states(lags).stream().filter(lags).findFirst();
             if (late.isEmpty()) {
                 return;
             }
-            String cause = "The log starts at offset " + start + ", but " + late.get().node() + " still has older entries";
+            String cause =
+                    "The log starts at offset " + start + ", but " + late.get().node() + " still has older entries";
             if (System.nanoTime() - deadlineNanos > 0) {
                 throw new CommandFailure(cause);
             }

@@ -67,9 +67,11 @@ final class NodeHome implements AutoCloseable {
         Object user = Files.getAttribute(probe, "unix:uid");
         Files.delete(probe);
         Path root = temporary.resolve("replicated-log-" + user);
-        Files.createDirectories(root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(
+                root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         if (!user.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))
-                || !PosixFilePermissions.toString(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS)).endsWith("------")) {
+                || !PosixFilePermissions.toString(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS))
+                        .endsWith("------")) {
             throw new IOException(root + " is open to another user");
         }
         return root;
@@ -77,7 +79,8 @@ final class NodeHome implements AutoCloseable {
 
     private static Optional<NodeHome> lock(Path directory, boolean isOperators) throws IOException {
         Files.createDirectories(directory);
-        FileChannel lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileChannel lock =
+                FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock.tryLock() == null) {
             lock.close();
             return Optional.empty();
@@ -114,7 +117,9 @@ final class NodeHome implements AutoCloseable {
         }
         if (!isOperators) {
             try (Stream<Path> files = Files.walk(directory.resolve(SERVER))) {
-                for (Path file : files.filter(Files::isRegularFile).filter(file -> !wanted.contains(file)).toList()) {
+                for (Path file : files.filter(Files::isRegularFile)
+                        .filter(file -> !wanted.contains(file))
+                        .toList()) {
                     Files.delete(file);
                 }
             }

@@ -42,7 +42,10 @@ public final class NodeProcess {
         NodeProcess node = new NodeProcess();
         Thread stop = new Thread(node::stop, "stop-node");
         Runtime.getRuntime().addShutdownHook(stop);
-        try (NodeHome home = NodeHome.claim(System.getenv(), Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
+        try (NodeHome home = NodeHome.claim(
+                System.getenv(),
+                Path.of(System.getProperty("user.home")),
+                Path.of(System.getProperty("java.io.tmpdir")))) {
             home.unpack(jar());
             System.out.println("The files of the server are in " + home.directory());
             return node.start(home).waitFor();
@@ -61,7 +64,11 @@ public final class NodeProcess {
 
     private static Path jar() throws IOException {
         try {
-            return Path.of(NodeProcess.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+            return Path.of(NodeProcess.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
         } catch (URISyntaxException e) {
             throw new IOException(e);
         }
@@ -69,7 +76,8 @@ public final class NodeProcess {
 
     private synchronized Process start(NodeHome home) throws IOException {
         String options = options(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", SCRIPT, "replicated-log", home.script().toString(), options)
+        ProcessBuilder builder = new ProcessBuilder(
+                        "/bin/sh", "-c", SCRIPT, "replicated-log", home.script().toString(), options)
                 .inheritIO()
                 .redirectInput(ProcessBuilder.Redirect.PIPE);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -83,7 +91,8 @@ public final class NodeProcess {
     static String options(List<String> given) {
         return given.stream()
                 .filter(option -> option.startsWith("-D") || option.startsWith("-X"))
-                .filter(option -> !option.startsWith("-Dcom.sun.management.jmxremote") && !option.startsWith("-Xrunjdwp"))
+                .filter(option ->
+                        !option.startsWith("-Dcom.sun.management.jmxremote") && !option.startsWith("-Xrunjdwp"))
                 .map(option -> "'" + option.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
     }

@@ -1,0 +1,394 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import jakarta.json.Json;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonString;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PipedInputStream;
+import java.io.PipedOutputStream;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(60)
+class ProgramTest {
+
+    private static final String STORED = "{'offset':0,'w':1,'acks':1}";
+    private static final String PRIMARY = """
+            {'role':'PRIMARY','url':'http://a','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':9,'committed':9,
+            'secondaries':[{'url':'http://b','state':'learner','health':'UNHEALTHY','acknowledged':4,'lag':5,'lastError':'refused'}]}""";
+    private static final Path RECORDED = Path.of("../../src/test/released/67b963b/data");
+
+    @TempDir
+    private Path folder;
+
+    private final StubNode node = new StubNode();
+    private final Map<String, String> environment = new HashMap<>(Map.of("REPLICATEDLOG_URL", node.url()));
+    private InputStream in = InputStream.nullInputStream();
+    private boolean isTerminal;
+
+    private record Result(int status, String out, String err) {}
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "serve",
+                "read a b",
+                "read --from x",
+                "read a/b",
+                "append a*",
+                "append -w most",
+                "members",
+                "members add",
+                "promote n1",
+                "trim -1",
+                "backup",
+                "restore a",
+                "status --timeout 0",
+                "status --token secret",
+                "status --token=secret",
+                "status --url http://a:secret@b"
+            })
+    void shouldShowTheUsageForAWrongCommandLine(String line) {
+        Result result = run(line.split(" "));
+
+        assertThat(result.status()).isEqualTo(2);
+        assertThat(result.err()).contains("Usage: replicated-log").doesNotContain("secret");
+        assertThat(node.requests).isEmpty();
+    }
+
+    @Test
+    void shouldDescribeItself() {
+        assertThat(run("--help").out()).contains("append", "salvage", "Without arguments");
+        assertThat(run("--version").out()).matches("replicated-log \\d\\S+\\R");
+        assertThat(run("completion").out()).contains("complete -F _complete_replicated-log", "--follow");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "status",
+                "read --timeout 1",
+                "read -f --timeout 1",
+                "streams --timeout 1",
+                "trim 1",
+                "backup -",
+                "check none"
+            })
+    void shouldFailWithOneLine(String line) {
+        node.close();
+
+        assertFailure(run(line.split(" ")), line.startsWith("check") ? "No such file" : "127.0.0.1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ä\n\n\uFFFD\n", "ä\r\n\r\n\uFFFD\r\n", "\uFEFFä\n\n\uFFFD\n", "ä\n\n\uFFFD"})
+    void shouldAppendTheSameEntriesHoweverTheFileWasSaved(String text) {
+        node.on("/append", 200, STORED);
+        in = new ByteArrayInputStream(text.getBytes(UTF_8));
+
+        assertThat(run("append", "--max-line-bytes", "3")).isEqualTo(new Result(0, "", ""));
+        assertThat(appended()).containsExactly("ä", "", "\uFFFD");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ä, Line 3 is not valid UTF-8; 2 lines were stored",
+        "long, Line 3 is longer than 3 bytes (--max-line-bytes); 2 lines were stored"
+    })
+    void shouldStoreTheLinesBeforeABadOne(String bad, String cause) {
+        node.on("/append", 200, STORED);
+        in = new ByteArrayInputStream(("a\nb\n" + bad + "\nc\n").getBytes(ISO_8859_1));
+
+        assertFailure(run("append", "--max-line-bytes", "3"), cause);
+        assertThat(appended()).containsExactly("a", "b");
+    }
+
+    @Test
+    void shouldRefuseALineWithoutAnEndBeforeItFillsTheHeap() {
+        in = new InputStream() {
+            @Override
+            public int read() {
+                return 'x';
+            }
+        };
+
+        assertFailure(run("append"), "Line 1 is longer than 1048576 bytes");
+    }
+
+    @Test
+    void shouldRepeatAnAppendWithItsKey() {
+        node.on("/append", 503, "{'appended':'unknown'}").on("/append", 200, STORED);
+        in = new ByteArrayInputStream("a".getBytes(UTF_8));
+
+        assertThat(run("append").status()).isZero();
+        assertThat(node.requests).hasSize(2);
+        assertThat(node.requests.get(1).key())
+                .isNotNull()
+                .isEqualTo(node.requests.get(0).key());
+    }
+
+    @Test
+    void shouldReportARefusalWhileTheInputIsSilent() throws IOException {
+        node.on("/append", 403, "{'detail':'No writer','appended':'no'}");
+        try (PipedOutputStream keyboard = new PipedOutputStream()) {
+            in = new PipedInputStream(keyboard);
+            keyboard.write("a\n".getBytes(UTF_8));
+
+            assertThat(run("append").err())
+                    .contains("Line 1 failed", "No writer", "0 lines were stored")
+                    .doesNotContain("may be");
+        }
+    }
+
+    @Test
+    void shouldSayWhichLinesMayBeStored() {
+        node.on("/append", 503, "{'appended':'unknown'}");
+        in = new ByteArrayInputStream("a".getBytes(UTF_8));
+
+        assertFailure(run("append", "--timeout", "1"), "0 lines were stored, and the lines up to number 1 may be");
+    }
+
+    @Test
+    void shouldReadPagesUpToTheEndThatTheFirstOneNames() {
+        node.on("/entries", 200, page(3, 6, "a")).on("/entries", 200, page(5, 99, "b"));
+
+        assertThat(run("read", "order-*", "--from", "2")).isEqualTo(new Result(0, "a\nb\n", ""));
+        assertThat(node.requests).hasSize(2);
+        assertThat(node.requests.get(0).line()).contains("prefix=order-&from=2&");
+    }
+
+    @Test
+    void shouldKeepControlCharactersFromATerminalOnly() {
+        node.on("/entries", 200, page(0, 1, "\\u001b[2J\\u009b\\n\\u202e"));
+        assertThat(run("read").out()).isEqualTo("\u001b[2J\u009b\n\u202e\n");
+
+        isTerminal = true;
+
+        assertThat(run("read").out()).isEqualTo("\\u001b[2J\\u009b\\n\\u202e\n");
+        assertThat(run("read", "--json").out()).contains("\"message\":\"\\u001b[2J\\u009b\\n\\u202e\"");
+    }
+
+    @Test
+    void shouldFollowUntilThePipeIsClosed() {
+        node.on("/entries", 200, page(0, 1, "a"))
+                .on("/entries", 200, "id: 0\nevent: entry\ndata: " + entry(0, "new") + "\n\n");
+        ByteArrayOutputStream seen = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        OutputStream head = new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                if (one == '\n') {
+                    throw new IOException("Broken pipe");
+                }
+                seen.write(one);
+            }
+        };
+
+        assertThat(Program.run(new Shell(in, head, err, environment, any -> false), "read", "--follow"))
+                .isZero();
+        assertThat(seen.toString(UTF_8)).startsWith("new");
+        assertThat(err.size()).isZero();
+    }
+
+    @Test
+    void shouldListAllPagesOfStreams() {
+        node.on("/streams", 200, "{'streams':[{'name':'a','first':1,'last':2}]}")
+                .on("/streams", 200, "{'streams':[{'name':'b','first':3,'last':4}]}")
+                .on("/streams", 200, "{'streams':[]}");
+
+        assertThat(run("streams", "--json").out())
+                .isEqualTo("{'name':'a','first':1,'last':2}\n{'name':'b','first':3,'last':4}\n".replace('\'', '"'));
+        assertThat(node.requests.get(1).line()).contains("after=a");
+    }
+
+    @Test
+    void shouldShowTheStatusOfThePrimaryThatASecondaryNames() {
+        try (StubNode primary = new StubNode().on("/cluster", 200, PRIMARY)) {
+            node.on("/cluster", 200, secondary(primary.url(), 0));
+
+            assertThat(run("status")).isEqualTo(new Result(0, """
+                    NODE      ROLE     HEALTH     END  LAG  PROBLEM
+                    http://a  primary  healthy    9    -
+                    http://b  learner  unhealthy  4    5    refused
+                    Log L, epoch 2: start 0, committed 9
+                    """, ""));
+        }
+    }
+
+    @Test
+    void shouldFailTheStatusOfAReadOnlyLog() {
+        node.on("/cluster", 200, PRIMARY.replace("'READ_WRITE'", "'READ_ONLY','readOnlyReason':'no quorum'"));
+
+        Result status = run("status", "--json");
+
+        assertFailure(status, "The log accepts no appends: no quorum");
+        assertThat(status.out()).startsWith("{\"role\":\"PRIMARY\"").hasLineCount(1);
+    }
+
+    @Test
+    void shouldTestTheMajorityIfThePrimaryCannotBeReached() {
+        try (StubNode unreachable = new StubNode()) {
+            node.on("/cluster", 200, secondary(unreachable.url(), 0))
+                    .on("/entries", 200, "{}")
+                    .on("/entries", 503, "{'detail':'No majority'}");
+
+            assertThat(run("status").status()).isZero();
+            assertFailure(run("status"), "No majority");
+        }
+    }
+
+    @Test
+    void shouldPreferTheTokenInAFile() throws IOException {
+        node.on("/cluster", 200, PRIMARY);
+        environment.put("REPLICATEDLOG_TOKEN", "first");
+        Path file = Files.writeString(folder.resolve("token"), "\uFEFFsecond\r\n");
+
+        run("status");
+        run("status", "--token-file", file.toString());
+
+        assertThat(node.requests)
+                .extracting(StubNode.Request::authorization)
+                .containsExactly("Bearer first", "Bearer second");
+        assertFailure(run("status", "--cacert", file.toString()), "is no PEM file");
+    }
+
+    @Test
+    void shouldWaitUntilALearnerIsAMember() {
+        node.on("/cluster/nodes", 409, "{}")
+                .on("/cluster/nodes", 200, "{'url':'http://c','state':'learner','done':true}")
+                .on("/cluster/nodes", 202, "{'state':'member','done':false}")
+                .on("/cluster/nodes", 200, "{'state':'member','done':true}");
+
+        assertThat(run("members", "add", "http://c/")).isEqualTo(new Result(0, "http://c is a member\n", ""));
+        assertThat(node.requests).hasSize(4).allMatch(request -> request.body().equals("{\"url\":\"http://c\"}"));
+    }
+
+    @Test
+    void shouldGiveUpAChangeWithTheCause() {
+        node.on("/cluster/nodes", 404, "{'detail':'No\\nmember'}").on("/cluster/primary", 409, "{'detail':'It lags'}");
+
+        assertFailure(run("members", "remove", "http://c"), "No\\nmember");
+        assertThat(node.requests).hasSize(1);
+        assertFailure(run("promote", "http://c", "--timeout", "1"), "It lags");
+    }
+
+    @Test
+    void shouldWaitUntilASecondaryHasTrimmed() {
+        node.on("/trim", 200, "{'start':5}")
+                .on("/cluster", 200, secondary("http://a", 0))
+                .on("/cluster", 200, secondary("http://a", 5));
+
+        assertThat(run("trim", "5").out()).isEqualTo("The log starts at offset 5\n");
+        assertThat(node.requests).hasSize(3);
+    }
+
+    @Test
+    void shouldWriteBackupsAndDirectoriesForTheirOwnerOnly() throws IOException {
+        byte[] backup = Files.readAllBytes(RECORDED.resolve("full.backup"));
+        node.on("/cluster", 200, PRIMARY).on("/backup", 200, backup);
+        Path made = Files.createDirectory(folder.resolve("made"));
+        String data = made.resolve("data").toString();
+        in = new ByteArrayInputStream(backup);
+
+        assertThat(run("backup", made.resolve("saved").toString()).status()).isZero();
+        String entries = run("restore", "-", data).out().replaceAll("(?s).* the entries (.*) of log.*", "$1");
+        assertThat(run("salvage", data, made.resolve("salvaged").toString()).out())
+                .contains(entries);
+        assertThat(run("check", made.resolve("salvaged").toString()).out()).contains(entries);
+
+        assertThat(entries).startsWith("from offset ");
+        assertThat(made.resolve("saved")).hasBinaryContent(backup);
+        assertFailure(run("salvage", data, made.resolve("saved").toString()), "exists");
+        try (Stream<Path> files = Files.walk(made).skip(1)) {
+            for (Path file : files.toList()) {
+                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                        .as("%s", file)
+                        .endsWith("------");
+            }
+        }
+    }
+
+    @Test
+    void shouldRestoreNothingFromAPipeThatBrokeOff() throws IOException {
+        byte[] backup = Files.readAllBytes(RECORDED.resolve("continued.backup"));
+        in = new ByteArrayInputStream(backup, 0, backup.length - 1);
+
+        assertFailure(run("restore", "-", folder.toString()), "interrupted");
+        assertThat(folder.toFile().list()).isSubsetOf("lock");
+    }
+
+    @Test
+    void shouldWriteNoBackupToATerminal() {
+        isTerminal = true;
+
+        assertFailure(run("backup", "-"), "not for a terminal");
+    }
+
+    private static String secondary(String primary, long start) {
+        return "{'role':'SECONDARY','url':'http://b','state':'member','logId':'L','members':[],'primary':'%s','start':%d}"
+                .formatted(primary, start);
+    }
+
+    private static String page(long offset, long committed, String message) {
+        return "{'entries':[%s],'next':%d,'start':0,'committed':%d}"
+                .formatted(entry(offset, message), offset + 1, committed);
+    }
+
+    private static String entry(long offset, String message) {
+        return "{'offset':%d,'epoch':1,'timestamp':1,'message':'%s'}".formatted(offset, message);
+    }
+
+    private List<String> appended() {
+        List<String> messages = new ArrayList<>();
+        for (StubNode.Request request : node.requests) {
+            try (JsonReader reader = Json.createReader(new StringReader(request.body()))) {
+                JsonObject body = reader.readObject();
+                messages.addAll(
+                        body.containsKey("message")
+                                ? List.of(body.getString("message"))
+                                : body.getJsonArray("messages").getValuesAs(JsonString::getString));
+            }
+        }
+        return messages;
+    }
+
+    private static void assertFailure(Result result, String cause) {
+        assertThat(result.err()).startsWith("replicated-log: ").contains(cause).hasLineCount(1);
+        assertThat(result.status()).isEqualTo(1);
+    }
+
+    private Result run(String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = Program.run(new Shell(in, out, err, environment, any -> isTerminal), arguments);
+        return new Result(status, out.toString(UTF_8), err.toString(UTF_8));
+    }
+}
