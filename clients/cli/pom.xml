@@ -80,7 +80,6 @@
               <includeScope>runtime</includeScope>
               <excludeGroupIds>io.replicatedlog</excludeGroupIds>
               <stripVersion>true</stripVersion>
-              <overWriteReleases>true</overWriteReleases>
             </configuration>
           </execution>
         </executions>

@@ -174,7 +174,7 @@ class BackupTest {
                 Files.write(directory.resolve("broken"), join(part(0, 2), Arrays.copyOf(second, second.length - 1)));
         List<Content> announced = new ArrayList<>();
 
-        Content content = Restore.run(file, directory.resolve("data"), announced::add);
+        Content content = Restore.run(file, directory.resolve("data"), announced::add, records -> {});
 
         assertThat(content.end()).isEqualTo(2);
         assertThat(announced).containsExactly(content);
