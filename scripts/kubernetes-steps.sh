@@ -133,7 +133,8 @@ patches:
         minReadySeconds: 2
         template: {spec: {containers: [{name: node, env: [{name: JVM_ARGS, value: "-Xmx256m -XX:TieredStopAtLevel=1"}]}]}}
   - target: {kind: CronJob}
-    patch: '[{op: replace, path: /spec/schedule, value: "0 0 29 2 *"}]' # the steps start the jobs
+    patch: | # the steps start the jobs
+      - {op: replace, path: /spec/schedule, value: "0 0 29 2 *"}
 END
 }
 
