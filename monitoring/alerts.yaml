@@ -3,16 +3,22 @@ groups:
   - name: replicated-log
     rules:
       - alert: ReplicatedLogNodeDown
-        expr: up{job="replicated-log"} == 0
+        expr: up{job=~"replicated-log.*"} == 0
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
           description: "Start it again, or replace it: docs/operations.md#replace-a-node"
 
-      # A fail-over takes some seconds.
+      # A fail-over takes some seconds. A log whose nodes are all down has no such metric: it is known by its targets, or,
+      # if those are gone too, by the metric of the last day. The last line is for a Prometheus that finds no log at all.
       - alert: ReplicatedLogNobodyLeads
-        expr: sum by (namespace, job) (replicatedlog_primary) == 0 or absent(replicatedlog_primary)
+        expr: >-
+          (
+            group by (namespace, job) (up{job=~"replicated-log.*"})
+            or group by (namespace, job) (last_over_time(replicatedlog_primary[1d]))
+          ) unless sum by (namespace, job) (replicatedlog_primary) > 0
+          or on () absent(replicatedlog_primary)
         for: 30s
         labels: {severity: critical}
         annotations:
