@@ -43,6 +43,10 @@ store() { absolute "$1" "$node_output" "$SERVER_CONFIG_DIR/resources/security" "
   done | paste -s -d : -
 )
 
+# The JDK's own security file wins over -Dsun.net.inetaddr.negative.ttl, and jvm.options cannot name a file beside itself.
+# The server's script expands the variable.
+JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
+
 # Libraries of the server change the case of names by the rules of the language: in Turkish they find no variable with an I.
 # The last option counts, and Java reads _JAVA_OPTIONS after all others.
 english='-Duser.language=en -Duser.country=US'

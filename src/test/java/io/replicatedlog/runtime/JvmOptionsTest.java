@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,5 +36,36 @@ class JvmOptionsTest {
 
         assertThat(new String(java.getInputStream().readAllBytes(), UTF_8))
                 .containsPattern("bool " + collector + " +:?= true");
+    }
+
+    /** Evaluates {@code JVM_ARGS} as the server's script does. */
+    @Test
+    void shouldForgetAFailedLookUpAfterASecond() throws IOException {
+        ProcessBuilder start = new ProcessBuilder(
+                "sh",
+                "-c",
+                ". \"$SERVER_CONFIG_DIR/launch.sh\"; eval \"exec \\\"\\$0\\\" $JVM_ARGS \\\"\\$@\\\"\"",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--add-opens=java.base/sun.net=ALL-UNNAMED",
+                "--class-path=target/test-classes",
+                FailedLookUps.class.getName());
+        start.environment()
+                .put("SERVER_CONFIG_DIR", OPTIONS.toAbsolutePath().getParent().toString());
+
+        assertThat(start.redirectErrorStream(true).start().getInputStream())
+                .asString(UTF_8)
+                .endsWith("seconds: 1");
+    }
+
+    /** Prints how long the JVM remembers them. */
+    static final class FailedLookUps {
+        private FailedLookUps() {}
+
+        public static void main(String[] arguments) throws ReflectiveOperationException {
+            System.out.print("seconds: "
+                    + Class.forName("sun.net.InetAddressCachePolicy")
+                            .getMethod("getNegative")
+                            .invoke(null));
+        }
     }
 }
