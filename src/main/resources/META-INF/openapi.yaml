@@ -566,6 +566,26 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
 
   /api/v1/cluster/primary:
+    get:
+      tags: [Cluster]
+      summary: Show the cluster as the primary knows it
+      description: >-
+        Every node takes this call, and answers with what the primary has at /api/v1/cluster. A primary that has just
+        stepped down answers as a secondary.
+      responses:
+        "200":
+          description: The state
+          content:
+            application/json:
+              schema:
+                oneOf:
+                  - $ref: "#/components/schemas/Primary"
+                  - $ref: "#/components/schemas/Secondary"
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
     post:
       tags: [Cluster]
       summary: Promote a node
@@ -911,7 +931,7 @@ components:
       scheme: bearer
       bearerFormat: JWT
       description: >-
-        Required where CLIENT_AUTHENTICATION=jwt, with one of the groups log-reader, log-writer and log-admin
+        Required where CLIENT_AUTHENTICATION=jwt, with one of the roles log-reader, log-writer and log-admin
     clusterSecret:
       type: http
       scheme: bearer

@@ -25,6 +25,9 @@ new Operate($('operate').querySelectorAll('form'), $('confirm'), $('operated'));
 
 /** The last state that the node has sent; null before the first. */
 let cluster = null;
+/** The last state that the primary has sent by way of this node; null if it has not answered. */
+let ofPrimary = null;
+let isAsking = false;
 let lastContact = null;
 let next = null;
 let isQuiet = false;
@@ -54,8 +57,23 @@ async function take(now) {
   if (before === null) tail.showEnd(now);
   tail.ends(now);
   show();
+  askPrimary(); // does not wait: the primary may hang
   await epochs.learn(now, picture.scale).catch(() => {}); // the next poll repeats the request
   isQuiet = JSON.stringify(positions(before)) === JSON.stringify(positions(now));
+}
+
+async function askPrimary() {
+  if (isAsking || cluster.role === 'PRIMARY' || !cluster.primary) return;
+  isAsking = true;
+  ofPrimary = await json('api/v1/cluster/primary').catch(() => null);
+  isAsking = false;
+  if (ofPrimary) show();
+}
+
+/** What the present primary knows, if it is another node. */
+function told() {
+  const isPresent = ofPrimary?.role === 'PRIMARY' && ofPrimary.url === cluster.primary && ofPrimary.epoch === cluster.epoch;
+  return isPresent ? ofPrimary : null;
 }
 
 function lookIn(ms) {
@@ -78,10 +96,10 @@ function hear(entries) {
 }
 
 function show() {
-  const nodes = nodesOf(cluster);
+  const nodes = nodesOf(cluster, told());
   say($('summary'), `${host(cluster.url)} · ${cluster.logId ? `log ${cluster.logId}` : 'no log yet'}`);
-  drawTrouble(cluster);
-  drawPrimary(cluster);
+  drawTrouble(told() ?? cluster);
+  drawPrimary(told() ?? cluster);
   const runs = epochs.runs(cluster);
   picture.draw(cluster, nodes, runs, appended.last?.offset ?? null);
   appended.show(cluster, nodes);

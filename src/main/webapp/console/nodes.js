@@ -1,10 +1,20 @@
-// The state of each node, from a cluster document. A primary knows all nodes; another node knows itself and the primary.
+// The state of each node, from a cluster document. A primary knows all nodes; another node knows itself, and asks the primary.
 
 import { host, number } from './page.js';
 
-/** The nodes, the primary first: each with a state (good, warn, bad or unknown), and the end of its log if known. */
-export function nodesOf(cluster) {
-  return cluster.role === 'PRIMARY' ? [primary(cluster), ...cluster.secondaries.map(secondary)] : knownTo(cluster);
+/**
+ * The nodes, the primary first: each with a state (good, warn, bad or unknown), and the end of its log if known.
+ *
+ * @param told the cluster document of the primary, if that is another node and has answered
+ */
+export function nodesOf(cluster, told = null) {
+  if (cluster.role === 'PRIMARY') return [primary(cluster), ...cluster.secondaries.map(secondary)];
+  const seen = told ? nodesOf(told) : [];
+  return knownTo(cluster).map((node) => {
+    const same = seen.find(({ url }) => url === node.url);
+    if (!same || (node.isSelf && node.state !== 'good')) return node; // a node knows its own trouble best
+    return { ...same, isSelf: node.isSelf, holds: node.isSelf ? node.holds : same.holds };
+  });
 }
 
 function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends }) {

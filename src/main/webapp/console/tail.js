@@ -36,8 +36,9 @@ export class Tail {
   }
 
   /** Follows the log or the stream from a little before its end. */
-  showEnd({ start, end }) {
+  showEnd({ start, end, committed, lag }) {
     this.reset(this.stream ? null : Math.max(start, end - BEFORE_THE_END));
+    this.expects = this.stream !== '' || (this.level === 'committed' ? committed : end + (lag ?? 0)) > start;
     this.go(this.run.signal);
   }
 
@@ -48,7 +49,7 @@ export class Tail {
       const from = Math.max(start, end - length);
       const { entries, next } = await json(this.request(from, BEFORE_THE_END));
       const isFull = entries.length === BEFORE_THE_END || next < end; // large messages or a long search end a page earlier
-      if (isFull || from === start) return from;
+      if (isFull || from === start) return { from, hasEntries: entries.length > 0 };
     }
   }
 
@@ -91,6 +92,8 @@ export class Tail {
     this.problem = null;
     this.follows = false;
     this.wants = false;
+    /** Whether entries are known to exist, or are still looked for. */
+    this.expects = false;
     this.next = from;
     this.path = this.request(from ?? (this.isPrefix ? 'end' : 'last'), MOST_ROWS);
   }
@@ -131,10 +134,12 @@ export class Tail {
         this.follows = true;
         this.tell();
         if (this.next === null) {
-          const from = await this.beforeTheEnd();
+          const { from, hasEntries } = await this.beforeTheEnd();
           if (signal.aborted) return;
+          this.expects = hasEntries;
           this.next = from;
           this.path = this.request(from, MOST_ROWS);
+          this.tell();
         }
         await follow(this.request(this.next), signal, (events) => this.take(events));
       } catch (e) {
@@ -217,6 +222,7 @@ export class Tail {
     const found = this.search ? `, ${shown} match the search` : '';
     const doing = this.paused ? `Paused, ${this.held.length} new entries`
       : this.problem ? this.problem
+      : this.follows && this.expects && this.rows.children.length === 0 ? 'Loading …'
       : this.follows && this.stream && this.next !== null && this.rows.children.length === 0
         ? (this.isPrefix ? 'These streams have no recent entries' : 'The stream has no entries')
       : this.follows && !this.stream && this.next === 0 ? 'The log is empty: append the first message above'

@@ -13,9 +13,12 @@ import java.util.List;
  * Restricts the console to GET and HEAD, and adds security headers: no content from other hosts, and no framing by
  * other pages.
  */
-@WebFilter(urlPatterns = {"/", "/index.html", "/console/*", "/webjars/*"})
+@WebFilter(urlPatterns = {"/", "/index.html", ConsoleHeaders.DESCRIPTION, "/console/*", "/webjars/*"})
 public class ConsoleHeaders extends HttpFilter {
     private static final long serialVersionUID = 1L;
+
+    /** The page with Swagger UI, whose style sheet contains its icons. */
+    static final String DESCRIPTION = "/api.html";
 
     private static final List<String> READS = List.of("GET", "HEAD");
 
@@ -25,7 +28,8 @@ public class ConsoleHeaders extends HttpFilter {
     @Override
     protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
-        response.setHeader("Content-Security-Policy", POLICY);
+        boolean hasIcons = DESCRIPTION.equals(request.getServletPath());
+        response.setHeader("Content-Security-Policy", hasIcons ? POLICY.replace("img-src", "img-src data:") : POLICY);
         response.setHeader("X-Content-Type-Options", "nosniff");
         response.setHeader("Referrer-Policy", "no-referrer");
         response.setHeader("Cache-Control", "no-cache");

@@ -61,6 +61,7 @@ final class Operations {
             POST /api/v1/trim: BEYOND_COMMITTED TOO_MANY_WAITING STORAGE_FAILED READ_ONLY PRIMARY_UNKNOWN \
                 OUTCOME_UNKNOWN LOG_FULL
             GET /api/v1/ready: NOT_READY
+            GET /api/v1/cluster/primary: PRIMARY_UNKNOWN
             POST /api/v1/cluster/primary: NOT_FOUND CANNOT_LEAD TOO_MANY_WAITING PRIMARY_UNKNOWN OUTCOME_UNKNOWN
             POST /api/v1/cluster/nodes: MEMBERS_UNCHANGED TOO_MANY_WAITING STORAGE_FAILED PRIMARY_UNKNOWN \
                 OUTCOME_UNKNOWN

@@ -22,7 +22,7 @@ import java.io.InputStream;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /api/v1/cluster}: the state of the cluster, from this node's local state only, and commands that change the
+ * {@code /api/v1/cluster}: the state of the cluster, as this node or the primary knows it, and commands that change the
  * primary or the members.
  */
 @Path("/v1/cluster")
@@ -45,11 +45,21 @@ public class ClusterResource {
     @Inject
     private MemberNodes nodes;
 
+    @Inject
+    private PrimaryClient toPrimary;
+
     @GET
     public Response cluster() {
         boolean leads = leadership.role() == Leadership.Role.PRIMARY;
         return Response.ok(leads ? state.primary() : state.secondary(), MediaType.APPLICATION_JSON_TYPE)
                 .build();
+    }
+
+    /** The state as the primary knows it. Any node accepts the request and asks the primary. */
+    @GET
+    @Path("/primary")
+    public CompletionStage<Response> ofPrimary(@Context HttpHeaders headers) {
+        return toPrimary.get(PrimaryClient.Request.of(headers), "/api/v1/cluster", this::cluster);
     }
 
     /**

@@ -15,6 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -56,12 +58,34 @@ class PrimaryClient {
      */
     CompletionStage<Response> send(
             Request request, String method, String path, byte[] body, Supplier<CompletionStage<Response>> here) {
+        return route(request, here, primary -> sendTo(primary, request, method, path, body));
+    }
+
+    /** As {@link #send}, for a GET. It changes nothing, so a primary that is slow counts as unknown. */
+    CompletionStage<Response> get(Request request, String path, Supplier<Response> here) {
+        return route(
+                request,
+                () -> CompletableFuture.completedFuture(here.get()),
+                primary -> forwarder
+                        .send(primary.url(), "GET", path, request.headers(), new byte[0])
+                        .orTimeout(config.requestTimeoutMs(), TimeUnit.MILLISECONDS)
+                        .handle((answer, failure) -> failure == null
+                                ? Forwarder.response("The primary " + primary, answer, null)
+                                : Problem.response(
+                                        ProblemType.PRIMARY_UNKNOWN,
+                                        "The primary " + primary + " does not answer; try again in a moment")));
+    }
+
+    private CompletionStage<Response> route(
+            Request request,
+            Supplier<CompletionStage<Response>> here,
+            Function<Member, CompletionStage<Response>> there) {
         Optional<Member> primary = leadership.primary();
         if (primary.equals(Optional.of(new Member(config.url())))) {
             return here.get();
         }
         return primary.filter(known -> !request.isForwarded())
-                .map(known -> sendTo(known, request, method, path, body))
+                .map(there)
                 .orElseGet(() -> CompletableFuture.completedFuture(Problem.response(
                         ProblemType.PRIMARY_UNKNOWN, "No primary is known to this node now; try again in a moment")));
     }

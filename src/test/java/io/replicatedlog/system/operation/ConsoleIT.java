@@ -146,6 +146,52 @@ class ConsoleIT {
     }
 
     @Test
+    void shouldShowOnASecondaryWhatThePrimaryKnows() {
+        show(cluster.secondary(1));
+        long end = cluster.primary().client().append("for all", 3).offset() + 1;
+        awaitText("#nodes li:nth-child(3)", String.format("%s\nfollows\nup to %,d", host(cluster.secondary(2)), end));
+        try {
+            block(cluster.secondary(2), true);
+            awaitText("#nodes li:nth-child(3)", "unreachable");
+            awaitText("#epoch", "2 of 3 nodes are healthy");
+        } finally {
+            block(cluster.secondary(2), false);
+        }
+    }
+
+    @Test
+    void shouldNotCallALogEmptyWhileItsEntriesLoad() {
+        Object shown = browser.executeAsyncScript("""
+                const done = arguments[0];
+                import('./console/tail.js').then(({ Tail }) => done([0, 5].map((end) => {
+                  const [rows, box, state] = ['ol', 'div', 'p'].map((tag) => document.createElement(tag));
+                  const tail = new Tail(rows, box, state, () => {});
+                  tail.showEnd({ start: 0, end });
+                  tail.run.abort();
+                  return state.textContent.split(' · ')[0];
+                })));
+                """);
+
+        assertThat(shown).isEqualTo(List.of("The log is empty: append the first message above", "Loading …"));
+    }
+
+    @Test
+    void shouldDescribeAndCallTheApiBehindAPathPrefix() throws IOException {
+        String page = find("footer a").getDomAttribute("href");
+        try (PrefixProxy proxy = new PrefixProxy(cluster.primary().url())) {
+            browser.get(proxy.url() + "/" + page);
+            awaitText("#description", "Show the cluster");
+
+            for (String button : List.of("[data-path='/api/v1/ready']", ".try-out__btn", ".execute")) {
+                await().ignoreExceptions().untilAsserted(() -> find(button).click());
+            }
+
+            awaitText(".request-url", proxy.url() + "/api/v1/ready");
+            awaitText(".live-responses-table", "\"ready\": true");
+        }
+    }
+
+    @Test
     void shouldFollowAFailOver() {
         LibertyNode dies = cluster.primary();
         LibertyNode next = cluster.secondary(1);
