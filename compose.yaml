@@ -3,12 +3,6 @@
 
 x-node: &node
   image: ${IMAGE:-replicated-log}
-  build:
-    context: .
-    dockerfile: Containerfile
-    args:    # from the environment; the Containerfile has the defaults
-      - BUILD
-      - BASE
   mem_limit: 1g             # twice the heap of jvm.options: classes, code, threads and buffers need the rest
   cpus: ${CPUS:-2}
   restart: unless-stopped
@@ -39,6 +33,8 @@ x-settings: &settings
   MP_JWT_VERIFY_PUBLICKEY:
   MP_JWT_VERIFY_PUBLICKEY_LOCATION:
   MP_JWT_VERIFY_AUDIENCES:
+  REPLICATEDLOG_ROLES_CLAIM:
+  REPLICATEDLOG_SUBJECT_ROLES:
   TELEMETRY:
   OTEL_EXPORTER_OTLP_ENDPOINT:
   OTEL_EXPORTER_OTLP_PROTOCOL:
@@ -62,6 +58,13 @@ volumes:
 services:
   node1:
     <<: *node
+    # For all nodes: builds of one tag at the same time can fail.
+    build:
+      context: .
+      dockerfile: Containerfile
+      args:    # from the environment; the Containerfile has the defaults
+        - BUILD
+        - BASE
     volumes: ["node1:/data"]
     ports: ["${BIND:-127.0.0.1}:${NODE1_PORT:-8080}:8080"]
     environment:

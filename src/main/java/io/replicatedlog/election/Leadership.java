@@ -149,6 +149,7 @@ public final class Leadership implements Replica.Listener {
      * is back.
      */
     public void start() {
+        members.followOwnAddress();
         state.restartTimer(settings.createsLog() ? 0 : settings.timeoutMs() + state.drawMs());
         members.showSecondary("no heartbeat from a primary yet");
         members.logExclusion();

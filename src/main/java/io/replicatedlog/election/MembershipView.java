@@ -13,6 +13,7 @@ import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.logging.Logger;
@@ -62,6 +63,22 @@ final class MembershipView {
                 .map(members -> "this node, " + self + ", is not among the members of the log: " + members.list()
                         + ". Add it, stop it, or correct its replicatedlog.advertised-url, by which the others know it."
                         + " Reads return the entries that it has");
+    }
+
+    /**
+     * Stores this node's URL as that of the only member, if it has changed. A node that is configured with other nodes
+     * keeps the list: it may have been given a copy of the member's directory.
+     *
+     * @throws io.replicatedlog.log.StorageException if the list cannot be stored
+     */
+    void followOwnAddress() {
+        Identity own = identity.load();
+        boolean isAlone = configured.map(Members::list).equals(Optional.of(List.of(self)));
+        if (isAlone && own.isSoleMember() && exclusion().isPresent()) {
+            Members before = own.members().orElseThrow();
+            identity.update(known -> known.changed(before.movedTo(self, known.node())));
+            LOG.info("The only member has moved from " + before.list().get(0) + " to " + self);
+        }
     }
 
     void logExclusion() {

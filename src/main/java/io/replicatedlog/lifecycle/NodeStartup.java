@@ -8,6 +8,7 @@ import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.ConfigurationException;
 import io.replicatedlog.runtime.FileLimit;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeUrl;
 import io.replicatedlog.runtime.Settings;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -62,6 +63,10 @@ public class NodeStartup {
         LOG.info("Node starts: " + config);
         if (!config.isAlone() && config.access().clusterSecret().isEmpty()) {
             LOG.warning("Calls between nodes are open to everybody: set replicatedlog.cluster-secret on every node");
+        }
+        if (config.access().tls() && !NodeUrl.isHttps(config.url())) {
+            LOG.warning("Other nodes call this one without TLS, at " + config.url()
+                    + ": finish the move, see docs/security.md#move-a-running-log-to-tls");
         }
         int nodes = config.members().size();
         if (nodes > 0 && nodes % 2 == 0) {

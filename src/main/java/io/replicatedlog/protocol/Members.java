@@ -165,6 +165,11 @@ public record Members(Version version, Map<Member, Optional<UUID>> ids, Map<Memb
         return new Members(next(), members, fewer);
     }
 
+    /** The list that follows one with a single member, when that member has another URL. */
+    public Members movedTo(Member sole, UUID node) {
+        return new Members(next(), Map.of(sole, Optional.of(node)));
+    }
+
     private Version next() {
         return new Version(version.epoch(), version.counter() + 1);
     }

@@ -58,8 +58,10 @@ public record NodeConfig(
      * @param tls whether this node listens with TLS
      * @param clientAuthentication whether clients must authenticate
      * @param clusterSecret the token of calls between nodes; empty if these calls are not authenticated
+     * @param roles where the roles of authenticated clients come from
      */
-    public record Access(boolean tls, boolean clientAuthentication, Optional<ClusterSecret> clusterSecret) {}
+    public record Access(
+            boolean tls, boolean clientAuthentication, Optional<ClusterSecret> clusterSecret, RoleSettings roles) {}
 
     /**
      * The limits of what is stored, sent and accepted.

@@ -70,9 +70,10 @@ public final class NodeConfigReader {
         NodeConfig.Access access = access();
         checkTelemetry();
         URI url = url(access.tls());
-        Optional<List<URI>> nodes = nodes(url, access.tls());
+        boolean httpsOnly = access.tls() && NodeUrl.isHttps(url);
+        Optional<List<URI>> nodes = nodes(url, httpsOnly);
         boolean createsLog = nodes.map(list -> list.get(0).equals(url)).orElseGet(() -> role() == Role.PRIMARY);
-        List<URI> members = nodes.orElseGet(() -> createsLog ? withSecondaries(url, access.tls()) : List.of());
+        List<URI> members = nodes.orElseGet(() -> createsLog ? withSecondaries(url, httpsOnly) : List.of());
         // A node that receives the list of members later cannot check numbers against it yet.
         int most = members.isEmpty() ? Integer.MAX_VALUE : members.size();
         StorageConfig storage = storage();
@@ -97,7 +98,7 @@ public final class NodeConfigReader {
     }
 
     /** The members, if every node has the same list. */
-    private Optional<List<URI>> nodes(URI self, boolean tls) {
+    private Optional<List<URI>> nodes(URI self, boolean httpsOnly) {
         String property = "replicatedlog.nodes";
         Optional<String> value = value(property).map(String::strip).filter(text -> !text.isEmpty());
         for (String other : List.of("APP_MODE", "SECONDARY_URLS")) {
@@ -107,7 +108,7 @@ public final class NodeConfigReader {
             }
         }
         return value.map(text -> {
-            List<URI> urls = urls(property, text, tls);
+            List<URI> urls = urls(property, text, httpsOnly);
             if (!urls.contains(self)) {
                 throw new ConfigurationException(
                         property,
@@ -119,12 +120,12 @@ public final class NodeConfigReader {
         });
     }
 
-    private List<URI> withSecondaries(URI self, boolean tls) {
+    private List<URI> withSecondaries(URI self, boolean httpsOnly) {
         String property = "SECONDARY_URLS";
         String value = value(property).orElse("");
         List<URI> members = new ArrayList<>();
         members.add(self);
-        for (URI secondary : urls(property, value, tls)) {
+        for (URI secondary : urls(property, value, httpsOnly)) {
             if (NodeUrl.place(secondary).equals(NodeUrl.place(self))) {
                 throw new ConfigurationException(property, value, "each node once, and not this one, which is " + self);
             }
@@ -227,7 +228,7 @@ public final class NodeConfigReader {
         }
     }
 
-    private static List<URI> urls(String property, String value, boolean tls) {
+    private static List<URI> urls(String property, String value, boolean httpsOnly) {
         if (value.contains("@")) { // before the list is split: a password may contain a comma
             throw new ConfigurationException(property, value, "URLs without a user name and password");
         }
@@ -236,7 +237,7 @@ public final class NodeConfigReader {
                 .map(String::strip)
                 .filter(s -> !s.isEmpty())
                 .toList()) {
-            URI url = url(property, part, tls);
+            URI url = url(property, part, httpsOnly);
             if (urls.stream().anyMatch(other -> NodeUrl.place(other).equals(NodeUrl.place(url)))) {
                 throw new ConfigurationException(property, value, "each node once");
             }
@@ -253,8 +254,9 @@ public final class NodeConfigReader {
         String scheme = tls ? "https" : "http";
         String port = tls ? String.valueOf(number("HTTPS_PORT", 8443, 1, 65_535)) : plain;
         Optional<String> configured = value("replicatedlog.advertised-url");
+        boolean httpsOnly = plain.equals(NOT_LISTENING); // a cluster that moves to TLS has both ports for a while
         return configured
-                .map(value -> url("replicatedlog.advertised-url", value.strip(), tls))
+                .map(value -> url("replicatedlog.advertised-url", value.strip(), httpsOnly))
                 .orElseGet(() -> URI.create(scheme + "://" + hostName() + ":" + port));
     }
 
@@ -269,9 +271,9 @@ public final class NodeConfigReader {
         }
     }
 
-    private static URI url(String property, String value, boolean tls) {
+    private static URI url(String property, String value, boolean httpsOnly) {
         try {
-            return NodeUrl.parse(value, tls);
+            return NodeUrl.parse(value, httpsOnly);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(property, value, e.getMessage());
         }
@@ -347,7 +349,7 @@ public final class NodeConfigReader {
             throw new ConfigurationException(
                     "CLIENT_AUTHENTICATION", "jwt", "off, or jwt together with replicatedlog.cluster-secret");
         }
-        return new NodeConfig.Access(tls(), clients, secret);
+        return new NodeConfig.Access(tls(), clients, secret, RoleSettings.read(this::value));
     }
 
     private boolean tls() {

@@ -42,9 +42,13 @@ public final class NodeUrl {
         }
     }
 
+    public static boolean isHttps(URI url) {
+        return "https".equalsIgnoreCase(url.getScheme());
+    }
+
     /** Host and port. Two URLs with the same host and port name the same node. */
     public static String place(URI url) {
-        int defaultPort = "https".equalsIgnoreCase(url.getScheme()) ? 443 : 80;
+        int defaultPort = isHttps(url) ? 443 : 80;
         return url.getHost().toLowerCase(Locale.ROOT) + ":" + (url.getPort() < 0 ? defaultPort : url.getPort());
     }
 }

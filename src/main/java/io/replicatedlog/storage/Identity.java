@@ -84,6 +84,16 @@ public record Identity(
                 && vote.equals(Optional.of(new Vote(currentEpoch.get().number(), node)));
     }
 
+    /**
+     * Returns whether the log has one member, no learner, and this storage is that of the member. Only that member can
+     * change such a list, so there is no newer one. A node that was removed may know the same list.
+     */
+    public boolean isSoleMember() {
+        return members.filter(list -> list.list().size() == 1 && list.learners().isEmpty())
+                .filter(list -> leads() || list.withId(node).isPresent())
+                .isPresent();
+    }
+
     /** Returns whether the node has voted for another candidate in this epoch. */
     public boolean hasVotedForAnother(long epoch, UUID candidate) {
         return vote.filter(given -> given.epoch() == epoch && !given.candidate().equals(candidate))

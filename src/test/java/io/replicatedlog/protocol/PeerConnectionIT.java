@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.RoleSettings;
 import io.replicatedlog.system.fixture.Pause;
 import java.io.BufferedReader;
 import java.io.File;
@@ -43,7 +44,8 @@ class PeerConnectionIT {
 
     private static final int TIMEOUT_MS = 500;
 
-    private static final NodeConfig.Access OPEN = new NodeConfig.Access(false, false, Optional.empty());
+    private static final NodeConfig.Access OPEN =
+            new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE);
 
     private static final Epoch EPOCH = new Epoch(new UUID(0, 1), 1);
 

@@ -43,7 +43,7 @@ class NodeConfigReaderTest {
         assertThat(config.url().getPort()).isEqualTo(8080);
         assertThat(config.electionTimeoutMs()).isEqualTo(1_500);
         assertThat(config.recoveryAnswers()).isEmpty();
-        assertThat(config.access()).isEqualTo(new NodeConfig.Access(false, false, Optional.empty()));
+        assertThat(config.access()).isEqualTo(new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE));
     }
 
     @Test
@@ -368,6 +368,14 @@ class NodeConfigReaderTest {
 
         assertThat(config.access().tls()).isTrue();
         assertThat(config.url()).hasScheme("https").hasPort(9443);
+    }
+
+    @Test
+    void shouldReadRolesBySubject() {
+        NodeConfig config = read("replicatedlog.subject-roles", "a:b=log-reader, a:b = log-writer,CN=c=log-admin");
+
+        assertThat(config.access().roles().bySubject())
+                .isEqualTo(Map.of("a:b", Set.of("log-reader", "log-writer"), "CN=c", Set.of("log-admin")));
     }
 
     @Test

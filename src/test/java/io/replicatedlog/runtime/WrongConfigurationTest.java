@@ -32,6 +32,8 @@ class WrongConfigurationTest {
             CLIENT_AUTHENTICATION             | jwt on                     | --clean
             TELEMETRY                         | on ON true                 | --clean
             replicatedlog.failover            | auto AUTOMATIC none true   | automatic or manual
+            replicatedlog.roles-claim         | roles,groups               | the name of one claim
+            replicatedlog.subject-roles       | a a=admin =log-admin       | SUBJECT=ROLE
             replicatedlog.storage             | disk MEMORY                | file or memory
             replicatedlog.testing-api.enabled | yes TRUE 1                 | true or false
             replicatedlog.recovery-answers    | -1 1 all                   | a whole number from 0 to 0
@@ -300,6 +302,9 @@ class WrongConfigurationTest {
         types.add("com.ibm.websphere.ssl.JSSEHelper");
         values.put("TLS", "on");
         values.put("replicatedlog.tls", "on");
+        if (property.equals("replicatedlog.advertised-url")) {
+            values.put("HTTP_PORT", "-1");
+        }
 
         refuses(property, value, "https://");
     }

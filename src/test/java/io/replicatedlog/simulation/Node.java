@@ -81,6 +81,7 @@ final class Node {
             run.invariants.check(() -> cluster.archive.update(log(), committed(), run.time.nowMs()));
             logInvariants.check();
             replicationInvariants.checkEpoch();
+            replicationInvariants.checkSoleMember();
         }
     }
 

@@ -77,6 +77,15 @@ final class ReplicationInvariants {
         }
     }
 
+    /** Checks that only the single member of a log would keep the log for itself if it started under another URL. */
+    void checkSoleMember() {
+        if (node.isUp() && node.identity().isSoleMember()) {
+            invariants.check(() -> assertThat(node.members())
+                    .as("the members that %s knows, which would follow its address", node)
+                    .containsExactly(node));
+        }
+    }
+
     /** Checks that a new vote is never for an epoch that this node has left behind. */
     void checkStoredVote(Identity before, Identity after) {
         if (!after.vote().equals(before.vote())) {

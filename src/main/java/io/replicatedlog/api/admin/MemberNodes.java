@@ -61,7 +61,8 @@ public class MemberNodes {
 
     /** @param body {@code {"url":URL}} */
     CompletionStage<Response> add(PrimaryClient.Request request, byte[] body) {
-        Member named = new Member(parse(JsonBody.url(body, "url")));
+        Member named =
+                new Member(parse(JsonBody.url(body, "url"), config.access().tls() && NodeUrl.isHttps(config.url())));
         return toPrimary.send(
                 request,
                 "POST",
@@ -72,7 +73,7 @@ public class MemberNodes {
 
     /** @param url of the node; {@code null} if the request has none */
     CompletionStage<Response> remove(PrimaryClient.Request request, String url) {
-        Member named = new Member(parse(url));
+        Member named = new Member(parse(url, false)); // also a member that has not moved to TLS yet
         String path = PATH + "?url=" + URLEncoder.encode(named.toString(), UTF_8);
         return toPrimary.send(request, "DELETE", path, new byte[0], () -> remove(request, known(named), path));
     }
@@ -144,10 +145,9 @@ public class MemberNodes {
                 .orElse(named);
     }
 
-    private URI parse(String url) {
+    private static URI parse(String url, boolean httpsOnly) {
         try {
-            return NodeUrl.parse(
-                    Optional.ofNullable(url).orElse("").strip(), config.access().tls());
+            return NodeUrl.parse(Optional.ofNullable(url).orElse("").strip(), httpsOnly);
         } catch (IllegalArgumentException e) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST, "\"url\" must be the URL of a node: " + e.getMessage());

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Access control of nodes with a cluster secret and authenticated clients, attacked at every entry point from outside. */
@@ -64,6 +65,10 @@ class AccessControlIT {
                         Tokens.ISSUER,
                         "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
                         key.toString(),
+                        "REPLICATEDLOG_ROLES_CLAIM",
+                        "realm_access.roles",
+                        "REPLICATEDLOG_SUBJECT_ROLES",
+                        "system:serviceaccount:shop:orders=log-reader",
                         "REPLICATEDLOG_WARM_UP",
                         "on",
                         "REPLICATEDLOG_MAX_MESSAGE_BYTES",
@@ -134,6 +139,27 @@ class AccessControlIT {
                 cluster.primary().client().with(TOKENS.of("another-group")).get("/api/v1/cluster"), 403);
         LogClient admin = cluster.primary().client().with(TOKENS.of("log-admin"));
         assertThat(admin.get("/api/v1/messages").status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            200 | "sub":"1","preferred_username":"bob","realm_access":{"roles":["offline_access","log-reader"]}
+            200 | "preferred_username":"bob","groups":["/log-reader"]
+            200 | "sub":"system:serviceaccount:shop:orders","aud":["log"],"kubernetes.io":{"namespace":"shop"}
+            200 | "upn":"bob","groups":["log-reader"]
+            200 | "upn":"bob","groups":"log-reader"
+            403 | "upn":"bob","groups":"others"
+            403 | "sub":"system:serviceaccount:shop:default"
+            403 | "sub":"1","upn":"system:serviceaccount:shop:orders"
+            403 | "sub":"log-reader","roles":["log-reader"],"groups":["/team/log-reader"]
+            401 | "groups":["log-reader"]
+            """)
+    void shouldFindTheRolesInTokensOfOtherShapes(int status, String claims) {
+        LogClient client = cluster.secondary(1).client().with(TOKENS.with(claims));
+
+        assertThat(client.get("/api/v1/entries?waitMs=1").status()).isEqualTo(status);
+        assertThat(client.get("/api/v1/cluster/primary").status()).isEqualTo(status);
+        assertRefused(client.append("x", 1), status == 401 ? 401 : 403);
     }
 
     @Test

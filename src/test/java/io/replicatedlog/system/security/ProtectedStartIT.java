@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,10 +45,17 @@ class ProtectedStartIT {
     private static Path directory;
 
     private static ProtectedFiles files;
+    private static PublicIssuer issuer;
 
     @BeforeAll
-    static void prepare() throws IOException {
+    static void prepare() throws Exception {
         files = new ProtectedFiles(directory);
+        issuer = new PublicIssuer(files.tokens, directory.resolve("issuer"));
+    }
+
+    @AfterAll
+    static void stopIssuer() {
+        issuer.close();
     }
 
     /** The server treats each of these in its own way; {@link FileAndPortSettingsTest} has all other rows. */
@@ -74,7 +82,7 @@ class ProtectedStartIT {
         }
     }
 
-    /** One start for all that can be seen on a running node. Its paths are relative, and its language is Turkish. */
+    /** One start for all that can be seen on a running node. Its paths are relative, its language is Turkish, and its issuer is public. */
     @Test
     void shouldRunProtectedAndRevealNoSecret() throws Exception {
         byte[] encoded = KeyStores.PASSWORD.getBytes(UTF_8);
@@ -84,7 +92,9 @@ class ProtectedStartIT {
         String password = Base64.getEncoder().encodeToString(encoded);
         Map<String, String> settings = Map.of(
                 "JVM_ARGS",
-                LibertyNode.startsFast() + " -Duser.language=tr -Duser.country=TR",
+                LibertyNode.startsFast() + " -Duser.language=tr -Duser.country=TR " + issuer.knownToJava(),
+                "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
+                issuer.url(),
                 "TLS_KEY_STORE_PASSWORD",
                 "{xor}" + password,
                 "LOG_TRACE",

@@ -11,6 +11,7 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
@@ -18,7 +19,7 @@ import java.util.Base64;
 /** Issues the tokens of clients, as MicroProfile JWT expects them. Immutable. */
 final class Tokens {
 
-    static final String ISSUER = "https://issuer.example";
+    static final String ISSUER = "https://issuer.example/realms/shop";
 
     private final KeyPair keys;
 
@@ -60,8 +61,27 @@ final class Tokens {
                 .add("exp", now.plus(validFor).getEpochSecond())
                 .build()
                 .toString();
-        String signed =
-                encode("{\"alg\":\"RS256\",\"typ\":\"JWT\"}".getBytes(UTF_8)) + "." + encode(claims.getBytes(UTF_8));
+        return sign(claims);
+    }
+
+    /** A valid token with only these other claims, given as members of a JSON object. */
+    String with(String claims) {
+        long now = Instant.now().getEpochSecond();
+        return sign("{\"iss\":\"%s\",\"iat\":%d,\"exp\":%d,%s}".formatted(ISSUER, now, now + 3_600, claims));
+    }
+
+    /** The public key, as an issuer serves it. */
+    String keySet() {
+        RSAPublicKey key = (RSAPublicKey) keys.getPublic();
+        return "{\"keys\":[{\"kty\":\"RSA\",\"use\":\"sig\",\"alg\":\"RS256\",\"kid\":\"1\",\"n\":\"%s\",\"e\":\"%s\"}]}"
+                .formatted(
+                        encode(key.getModulus().toByteArray()),
+                        encode(key.getPublicExponent().toByteArray()));
+    }
+
+    private String sign(String claims) {
+        String signed = encode("{\"alg\":\"RS256\",\"typ\":\"JWT\",\"kid\":\"1\"}".getBytes(UTF_8)) + "."
+                + encode(claims.getBytes(UTF_8));
         try {
             Signature signature = Signature.getInstance("SHA256withRSA");
             signature.initSign(keys.getPrivate());

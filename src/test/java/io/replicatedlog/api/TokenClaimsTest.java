@@ -1,0 +1,60 @@
+package io.replicatedlog.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.runtime.RoleSettings;
+import jakarta.json.Json;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import java.io.StringReader;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The name and the roles in tokens of several shapes. */
+class TokenClaimsTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"upn":"u","preferred_username":"p","sub":"s"} | u
+            {"preferred_username":"p","sub":"s"}           | p
+            {"upn":"","sub":"s"}                           | s
+            {"upn":7}                                      |
+            """)
+    void shouldFallBackForTheName(String token, String name) {
+        assertThat(claims(token, null).name()).isEqualTo(Optional.ofNullable(name));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"groups":["log-writer"]}                 | roles               | true
+            {"groups":["/log-writer"]}                |                     | true
+            {"groups":["/team/log-writer"]}           |                     | false
+            {"roles":["log-writer"]}                  |                     | false
+            {"roles":[1,null,"log-writer"]}           | roles               | true
+            {"roles":"log-writer"}                    | roles               | true
+            {"roles":["log-reader"]}                  | roles               | false
+            {"a":{"roles":["log-writer"]}}            | a.roles             | true
+            {"a":{"roles":["log-writer"]}}            | a                   | false
+            {"a":["log-writer"]}                      | a.roles             | false
+            {"a":{"b.c":{"roles":["log-writer"]}}}    | a.b.c.roles         | true
+            {"https://a.example/r":["log-writer"]}    | https://a.example/r | true
+            {"sub":"orders"}                          |                     | true
+            {"sub":"orders-2"}                        |                     | false
+            {"sub":"x","preferred_username":"orders"} |                     | false
+            """)
+    void shouldFindRolesOnlyWhereTheSettingsSay(String token, String claim, boolean mayAppend) {
+        assertThat(claims(token, claim).hasRole(Roles.WRITER)).isEqualTo(mayAppend);
+        assertThat(claims(token, claim).hasRole(Roles.ADMIN)).isFalse();
+    }
+
+    private static TokenClaims claims(String token, String claim) {
+        try (JsonReader reader = Json.createReader(new StringReader(token))) {
+            JsonObject claims = reader.readObject();
+            return new TokenClaims(
+                    claims::get, new RoleSettings(Optional.ofNullable(claim), Map.of("orders", Set.of(Roles.WRITER))));
+        }
+    }
+}
