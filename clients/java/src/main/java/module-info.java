@@ -13,6 +13,7 @@ module io.replicatedlog.client {
 
     exports io.replicatedlog.client;
     exports io.replicatedlog.client.cdi;
+    exports io.replicatedlog.client.consumer;
 
     opens io.replicatedlog.client.cdi; // injection into private fields
 }

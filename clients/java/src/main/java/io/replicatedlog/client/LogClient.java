@@ -2,6 +2,10 @@ package io.replicatedlog.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.client.consumer.AsyncEntryHandler;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.EntryHandler;
+import io.replicatedlog.client.consumer.LogConsumer;
 import jakarta.json.JsonObject;
 import java.net.URLEncoder;
 import java.util.List;
@@ -223,6 +227,37 @@ public class LogClient implements AutoCloseable {
      */
     public Feed feed(String streams) {
         return new Feed(reader, Selection.of(streams));
+    }
+
+    /**
+     * Starts a consumer, which passes every entry of some streams to a handler, in order and at least once. The
+     * consumer stores its position in the log, and continues there after a restart or on another machine:
+     *
+     * <pre>{@code
+     * LogConsumer billing = log.consume("billing", "order-*", entry -> bill(entry.message()));
+     * }</pre>
+     *
+     * <p>Of all instances with the same name, one is active. If the handler throws, it receives the entry again after
+     * 1 s, 2 s and so on up to 1 min. The handler runs on the {@linkplain LogClientBuilder#executor executor}.
+     *
+     * @param name 1 to 191 of the characters {@code A-Z a-z 0-9 - _ . ~ :}
+     * @param streams as for {@link #feed(String)}. A prefix selects the streams {@code consumer:NAME} and
+     *     {@code failed:NAME} only if it starts with {@code consumer:} or {@code failed:}
+     * @throws IllegalArgumentException if the name or the streams are invalid
+     * @throws IllegalStateException if the client is closed
+     */
+    public LogConsumer consume(String name, String streams, EntryHandler handler) {
+        return consume(name, streams, new ConsumerOptions(), handler);
+    }
+
+    /** Starts a consumer with options, like {@link #consume(String, String, EntryHandler)}. */
+    public LogConsumer consume(String name, String streams, ConsumerOptions options, EntryHandler handler) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Starts a consumer whose handler acknowledges entries later; otherwise like {@link #consume(String, String, EntryHandler)}. */
+    public LogConsumer consumeAsync(String name, String streams, ConsumerOptions options, AsyncEntryHandler handler) {
+        throw new UnsupportedOperationException();
     }
 
     /**

@@ -1,0 +1,113 @@
+package io.replicatedlog.client.consumer;
+
+import java.time.Duration;
+
+/**
+ * Options of a consumer. Immutable; each method returns new options:
+ *
+ * <pre>{@code
+ * log.consume("billing", "orders", new ConsumerOptions().attempts(5), entry -> bill(entry.message()));
+ * }</pre>
+ */
+public final class ConsumerOptions {
+
+    private final long leaseMs;
+    private final int attempts;
+    private final int maxUnacknowledged;
+    private final boolean isOnDemand;
+    private final long closeTimeoutMs;
+
+    /** Creates the default options. */
+    public ConsumerOptions() {
+        this(15_000, Integer.MAX_VALUE, 256, false, 10_000);
+    }
+
+    private ConsumerOptions(
+            long leaseMs, int attempts, int maxUnacknowledged, boolean isOnDemand, long closeTimeoutMs) {
+        this.leaseMs = leaseMs;
+        this.attempts = attempts;
+        this.maxUnacknowledged = maxUnacknowledged;
+        this.isOnDemand = isOnDemand;
+        this.closeTimeoutMs = closeTimeoutMs;
+    }
+
+    /**
+     * Sets how long this instance may be silent, while entries are unread, before another instance takes over.
+     * Default: 15 s.
+     *
+     * @throws IllegalArgumentException if the time is not between 1 s and 1 h
+     */
+    public ConsumerOptions lease(Duration time) {
+        if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException("Invalid lease " + time + ": expected 1 s to 1 h");
+        }
+        return new ConsumerOptions(time.toMillis(), attempts, maxUnacknowledged, isOnDemand, closeTimeoutMs);
+    }
+
+    /**
+     * Sets how often an instance tries an entry. After the last failure the consumer records the entry in the stream
+     * {@code failed:NAME}, and continues. Default: no limit.
+     *
+     * @throws IllegalArgumentException if the number is less than 1
+     */
+    public ConsumerOptions attempts(int limit) {
+        return new ConsumerOptions(
+                leaseMs, requirePositive("attempts", limit), maxUnacknowledged, isOnDemand, closeTimeoutMs);
+    }
+
+    /**
+     * Sets how many entries an {@link AsyncEntryHandler} receives from the oldest unacknowledged one on. Default: 256.
+     * Large messages lower the number: the consumer holds about 8 million characters.
+     *
+     * @throws IllegalArgumentException if the number is less than 1
+     */
+    public ConsumerOptions maxUnacknowledged(int entries) {
+        return new ConsumerOptions(
+                leaseMs, attempts, requirePositive("maxUnacknowledged", entries), isOnDemand, closeTimeoutMs);
+    }
+
+    /** Makes the consumer call its handler only as often as {@link LogConsumer#request} has allowed. */
+    public ConsumerOptions onDemand() {
+        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, true, closeTimeoutMs);
+    }
+
+    /**
+     * Sets how long {@link LogConsumer#close} waits for unacknowledged entries. The next owner receives those again.
+     * Default: 10 s.
+     *
+     * @throws IllegalArgumentException if the time is not between 0 and 1 h
+     */
+    public ConsumerOptions closeTimeout(Duration limit) {
+        if (limit.isNegative() || limit.compareTo(Duration.ofHours(1)) > 0) {
+            throw new IllegalArgumentException("Invalid closeTimeout " + limit + ": expected 0 to 1 h");
+        }
+        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, isOnDemand, limit.toMillis());
+    }
+
+    private static int requirePositive(String option, int value) {
+        if (value < 1) {
+            throw new IllegalArgumentException("Invalid " + option + ": expected 1 or more, not " + value);
+        }
+        return value;
+    }
+
+    long leaseMs() {
+        return leaseMs;
+    }
+
+    int attempts() {
+        return attempts;
+    }
+
+    int maxUnacknowledged() {
+        return maxUnacknowledged;
+    }
+
+    boolean isOnDemand() {
+        return isOnDemand;
+    }
+
+    long closeTimeoutMs() {
+        return closeTimeoutMs;
+    }
+}

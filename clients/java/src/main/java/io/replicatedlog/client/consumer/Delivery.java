@@ -1,0 +1,43 @@
+package io.replicatedlog.client.consumer;
+
+/** An entry of the log, as the handler of a consumer receives it. Thread-safe. */
+public interface Delivery {
+
+    /** Returns the message of the entry. */
+    String message();
+
+    /** Returns the name of the entry's stream. */
+    String stream();
+
+    /** Returns the offset of the entry in the log. */
+    long offset();
+
+    /** Returns the time at which the primary accepted the message, in milliseconds since 1970-01-01T00:00Z. */
+    long timestamp();
+
+    /** Returns the id of the log. A restored log has another id, and may have other entries at the same offsets. */
+    String logId();
+
+    /**
+     * Returns a number that starts at 0, and that each rewind of the consumer raises.
+     *
+     * <p>A handler that writes to a database keeps a row there with the highest offset that it has handled, keyed by
+     * the consumer's name, the {@linkplain #logId id of the log} and the generation. It changes that row in the same
+     * transaction as its data, and ignores an entry whose offset is not higher. Each entry then takes effect once.
+     */
+    long generation();
+
+    /** Returns 1 for the first attempt at this entry, and one more after each failure. Each instance counts by itself. */
+    int attempt();
+
+    /**
+     * Adds a message to the output of this entry. The log stores the output in one atomic append with the consumer's
+     * position, so it stores the output once, however often the entry is delivered. A failed attempt has no output.
+     * If the log refuses the output, the entry has failed.
+     *
+     * @throws IllegalArgumentException if the log does not accept the name of the stream, or it starts with
+     *     {@code consumer:}
+     * @throws IllegalStateException if the handler has already acknowledged or failed this entry
+     */
+    void append(String stream, String message);
+}
