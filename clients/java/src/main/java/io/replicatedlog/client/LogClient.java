@@ -3,6 +3,7 @@ package io.replicatedlog.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.client.consumer.AsyncEntryHandler;
+import io.replicatedlog.client.consumer.ConsumerInstances;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
@@ -51,10 +52,17 @@ public class LogClient implements AutoCloseable {
 
     private final LogWriter writer;
     private final LogReader reader;
+    private final ConsumerInstances consumers;
     private final Runnable stopThreads;
 
-    /** @param stopThreads stops the threads of the client */
+    /** Creates a client that starts no consumers. */
     LogClient(LogWriter writer, LogReader reader, Runnable stopThreads) {
+        this(writer, reader, new ConsumerInstances(null, null), stopThreads);
+    }
+
+    /** @param stopThreads stops the threads of the client */
+    LogClient(LogWriter writer, LogReader reader, ConsumerInstances consumers, Runnable stopThreads) {
+        this.consumers = consumers;
         this.writer = writer;
         this.reader = reader;
         this.stopThreads = stopThreads;
@@ -252,12 +260,12 @@ public class LogClient implements AutoCloseable {
 
     /** Starts a consumer with options, like {@link #consume(String, String, EntryHandler)}. */
     public LogConsumer consume(String name, String streams, ConsumerOptions options, EntryHandler handler) {
-        throw new UnsupportedOperationException();
+        return consumers.start(name, streams, options, handler);
     }
 
     /** Starts a consumer whose handler acknowledges entries later; otherwise like {@link #consume(String, String, EntryHandler)}. */
     public LogConsumer consumeAsync(String name, String streams, ConsumerOptions options, AsyncEntryHandler handler) {
-        throw new UnsupportedOperationException();
+        return consumers.startAsync(name, streams, options, handler);
     }
 
     /**
@@ -412,7 +420,7 @@ public class LogClient implements AutoCloseable {
     }
 
     /**
-     * Closes the client. Accepts no more appends, and waits for pending appends and their callbacks, at most for the
+     * Closes the client. First {@linkplain LogConsumer#close closes} its consumers. Then accepts no more appends, and waits for pending appends and their callbacks, at most for the
      * {@linkplain LogClientBuilder#closeTimeout time-out}. Then fails the remaining appends, and ends all reads and
      * subscriptions.
      *
@@ -420,8 +428,9 @@ public class LogClient implements AutoCloseable {
      */
     @Override
     public void close() {
+        CompletionStage<Void> consumersEnded = consumers.close();
         writer.close();
         reader.close();
-        stopThreads.run();
+        consumersEnded.thenRun(stopThreads);
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.consumer.ConsumerInstances;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,9 @@ import javax.net.ssl.SSLContext;
  * The settings of a {@link LogClient}. Each setting has a default that fits the defaults of the nodes. Not thread-safe.
  */
 public final class LogClientBuilder {
+
+    /** The time for the answer to a consumer's last append, if the consumer has seen that entry in the log already. */
+    private static final long CONSUMER_CLOSE_MS = 1_000;
 
     private final List<String> nodes;
     private Supplier<String> token;
@@ -56,7 +60,7 @@ public final class LogClientBuilder {
     }
 
     /**
-     * Sets the executor for callbacks and subscribers. Callbacks run in the order of the log. Both may block: the
+     * Sets the executor for callbacks, subscribers and handlers. Callbacks run in the order of the log. All may block: the
      * client's own work never depends on this executor. Default: daemon threads that end when idle.
      */
     public LogClientBuilder executor(Executor threads) {
@@ -148,15 +152,46 @@ public final class LogClientBuilder {
         Supplier<Completions> completions = () -> new Completions(new Callbacks(application, own), own, time);
         Appender.Limits limits = new Appender.Limits(
                 maxRequestMessages, maxRequestBytes, maxMessages, maxBytes, timeout.toMillis(), endsAfterFailure);
-        Appender appender = new Appender(nodes(transport, time), keys(), limits, completions.get());
+        Nodes forAppends = nodes(transport, time);
+        Nodes forReads = nodes(transport, time);
+        Appender appender = new Appender(forAppends, keys(), limits, completions.get());
         return new LogClient(
                 new LogWriter(appender, maxMessageBytes, closeTimeout.toMillis()),
-                new LogReader(nodes(transport, time), completions, timeout.toMillis()),
+                new LogReader(forReads, completions, timeout.toMillis()),
+                new ConsumerInstances(consumerClients(forAppends, forReads, own), handlerExecutors(own)),
                 () -> {
                     transport.close();
                     time.close();
                     own.close();
                 });
+    }
+
+    /**
+     * Returns a source of clients that share the connections of this one. Each has its own queue of appends, and never
+     * waits for the application's executor.
+     */
+    private Supplier<LogClient> consumerClients(Nodes forAppends, Nodes forReads, ClientThreads own) {
+        Supplier<Completions> completions = () -> new Completions(new Callbacks(own, own), own, forReads.time());
+        Appender.Limits limits = new Appender.Limits(
+                maxRequestMessages, maxRequestBytes, Integer.MAX_VALUE, Long.MAX_VALUE, timeout.toMillis(), false);
+        int messageBytes = maxMessageBytes; // the builder may be used again
+        return () -> new LogClient(
+                new LogWriter(
+                        new Appender(forAppends, keys(), limits, completions.get()), messageBytes, CONSUMER_CLOSE_MS),
+                new LogReader(forReads, completions, limits.timeoutMs()),
+                () -> {});
+    }
+
+    /** The application's executor is called on a thread of the client, because it may block or run the task itself. */
+    private Supplier<Executor> handlerExecutors(ClientThreads own) {
+        Executor application = executor;
+        return () -> {
+            if (application == null) {
+                return own;
+            }
+            Callbacks callbacks = new Callbacks(application, own);
+            return task -> own.execute(() -> callbacks.enqueue(task));
+        };
     }
 
     /** Returns a generator of keys that counts on from a random UUID. */

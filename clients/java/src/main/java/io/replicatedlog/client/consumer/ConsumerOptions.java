@@ -11,6 +11,8 @@ import java.time.Duration;
  */
 public final class ConsumerOptions {
 
+    static final Duration MAX_LEASE = Duration.ofHours(1);
+
     private final long leaseMs;
     private final int attempts;
     private final int maxUnacknowledged;
@@ -38,7 +40,7 @@ public final class ConsumerOptions {
      * @throws IllegalArgumentException if the time is not between 1 s and 1 h
      */
     public ConsumerOptions lease(Duration time) {
-        if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofHours(1)) > 0) {
+        if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(MAX_LEASE) > 0) {
             throw new IllegalArgumentException("Invalid lease " + time + ": expected 1 s to 1 h");
         }
         return new ConsumerOptions(time.toMillis(), attempts, maxUnacknowledged, isOnDemand, closeTimeoutMs);
@@ -57,7 +59,7 @@ public final class ConsumerOptions {
 
     /**
      * Sets how many entries an {@link AsyncEntryHandler} receives from the oldest unacknowledged one on. Default: 256.
-     * Large messages lower the number: the consumer holds about 8 million characters.
+     * Large messages lower the number: together they have at most about 8 million characters.
      *
      * @throws IllegalArgumentException if the number is less than 1
      */

@@ -24,6 +24,8 @@ public interface Delivery {
      * <p>A handler that writes to a database keeps a row there with the highest offset that it has handled, keyed by
      * the consumer's name, the {@linkplain #logId id of the log} and the generation. It changes that row in the same
      * transaction as its data, and ignores an entry whose offset is not higher. Each entry then takes effect once.
+     * An {@link AsyncEntryHandler} needs {@link ConsumerOptions#maxUnacknowledged} 1 for this: otherwise a later entry
+     * can raise the row while an earlier one fails.
      */
     long generation();
 

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * One running instance of a consumer. Of all instances with the same name, one is active and the others stand by.
- * Thread-safe.
+ * An instance has one thread of its own, which keeps the program running until the instance is closed. Thread-safe.
  */
 public interface LogConsumer extends AutoCloseable {
 
@@ -43,8 +43,8 @@ public interface LogConsumer extends AutoCloseable {
 
     /**
      * Completes when the consumer was closed. Completes exceptionally with a
-     * {@link io.replicatedlog.client.RefusedException} if the consumer cannot work with its token, which needs the role
-     * {@code log-writer}; the consumer also logs that. After any other failure, such as a log that is read-only or
+     * {@link io.replicatedlog.client.RefusedException} if the consumer cannot work with its token, which needs the roles
+     * {@code log-reader} and {@code log-writer}; the consumer also logs that. After any other failure, such as a log that is read-only or
      * cannot be reached, the consumer logs a warning and tries again.
      */
     CompletionStage<Void> ended();

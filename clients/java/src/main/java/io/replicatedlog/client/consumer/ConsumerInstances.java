@@ -1,0 +1,90 @@
+package io.replicatedlog.client.consumer;
+
+import io.replicatedlog.client.LogClient;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/** The running consumers of one client. Applications call {@link LogClient#consume} instead. Thread-safe. */
+public final class ConsumerInstances {
+
+    private final Supplier<LogClient> clients;
+    private final Supplier<Executor> executors;
+
+    /** Guarded by the monitor, as is {@link #isClosed}. */
+    private final Set<LogConsumer> running = new HashSet<>();
+
+    private boolean isClosed;
+
+    /**
+     * @param clients creates a client for each consumer, so that a position waits behind no other append
+     * @param executors provides the executor of each handler, which must not run a task on the calling thread
+     */
+    public ConsumerInstances(Supplier<LogClient> clients, Supplier<Executor> executors) {
+        this.clients = clients;
+        this.executors = executors;
+    }
+
+    /** @see LogClient#consume(String, String, ConsumerOptions, EntryHandler) */
+    public LogConsumer start(String name, String streams, ConsumerOptions options, EntryHandler handler) {
+        Objects.requireNonNull(handler, "handler");
+        return startAsync(name, streams, options, entry -> {
+            handler.handle(entry);
+            return RunningConsumer.ACKNOWLEDGED;
+        });
+    }
+
+    /** @see LogClient#consumeAsync */
+    public synchronized LogConsumer startAsync(
+            String name, String streams, ConsumerOptions options, AsyncEntryHandler handler) {
+        Assignment assignment = new Assignment(name, streams);
+        Objects.requireNonNull(options, "options");
+        Objects.requireNonNull(handler, "handler");
+        if (isClosed) {
+            throw new IllegalStateException("The client is closed");
+        }
+        ConsumerJson.provider(); // on the application's thread, whose class loader may be needed
+        RunningConsumer consumer =
+                new RunningConsumer(assignment, options, instanceName(), clients.get(), executors.get(), handler);
+        consumer.start();
+        running.add(consumer);
+        consumer.ended().whenComplete((any, failure) -> forget(consumer));
+        return consumer;
+    }
+
+    private synchronized void forget(LogConsumer consumer) {
+        running.remove(consumer);
+    }
+
+    /** Returns a unique name by which an operator finds the process. Asks no name server. */
+    private static String instanceName() {
+        String host = System.getenv().getOrDefault("HOSTNAME", System.getenv().getOrDefault("COMPUTERNAME", ""));
+        return (host.isEmpty() ? "" : host + "/") + ProcessHandle.current().pid() + "/"
+                + UUID.randomUUID().toString().substring(24);
+    }
+
+    /**
+     * {@linkplain LogConsumer#close Closes} all consumers, and starts no further one.
+     *
+     * @return completes when all have ended, which is later only if a handler is the caller, or the caller is interrupted
+     */
+    public CompletionStage<Void> close() {
+        List<LogConsumer> all;
+        synchronized (this) {
+            isClosed = true;
+            all = List.copyOf(running);
+        }
+        all.forEach(LogConsumer::stop);
+        all.forEach(LogConsumer::close);
+        return CompletableFuture.allOf(all.stream()
+                        .map(consumer -> consumer.ended().toCompletableFuture())
+                        .toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null); // each consumer has reported its own
+    }
+}

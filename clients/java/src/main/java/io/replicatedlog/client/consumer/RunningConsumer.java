@@ -1,0 +1,399 @@
+package io.replicatedlog.client.consumer;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
+import io.replicatedlog.client.AtomicAppend;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Follower;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.Attempt.Output;
+import io.replicatedlog.client.consumer.Surroundings.Failure;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * Runs {@link ConsumerRules} with a real client and a real clock. The consumer's own thread is the timer, and sends the
+ * requests. The handler runs in one task of the executor at a time. Threads of the client bring answers and events.
+ *
+ * <p>Thread-safe: one lock guards the rules and all fields. The lock is free while the handler, a request or the logger runs.
+ */
+final class RunningConsumer implements LogConsumer {
+
+    /** The result of a handler that has acknowledged its entry by returning. */
+    static final CompletionStage<Void> ACKNOWLEDGED = CompletableFuture.completedStage(null);
+
+    /** Has the name that applications know. */
+    private static final Logger LOG = Logger.getLogger(LogConsumer.class.getName());
+
+    /** The number of entries after which the thread is returned to the executor, which may have other work for it. */
+    private static final int MAX_ENTRIES_IN_A_ROW = 10_000;
+
+    private final Assignment assignment;
+    private final LogClient log;
+    private final Executor executor;
+    private final AsyncEntryHandler handler;
+    private final ConsumerRules rules;
+    private final long startNanos = System.nanoTime();
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition hasTask = lock.newCondition();
+    private final Condition hasRoom = lock.newCondition();
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    /** The requests and log lines that the rules have decided. */
+    private final Deque<Runnable> tasks = new ArrayDeque<>();
+
+    /** The time until which the consumer's thread waits. */
+    private long wakeMs;
+
+    /** The reader whose subscription waits for room; {@code null} for none. */
+    private Surroundings.Reader blocked;
+
+    /** Set while the executor has the task that calls the handler. */
+    private boolean isDispatched;
+
+    private volatile Thread handlerThread;
+
+    /**
+     * @param log a client for this consumer alone, which closes it
+     * @param executor never runs a task on the calling thread
+     */
+    RunningConsumer(
+            Assignment assignment,
+            ConsumerOptions options,
+            String self,
+            LogClient log,
+            Executor executor,
+            AsyncEntryHandler handler) {
+        this.assignment = assignment;
+        this.log = log;
+        this.executor = executor;
+        this.handler = handler;
+        this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
+    }
+
+    void start() {
+        Thread thread = new Thread(this::run, "replicated-log-consumer-" + assignment.name());
+        thread.setDaemon(false); // a program does not end while it consumes
+        thread.setContextClassLoader(RunningConsumer.class.getClassLoader());
+        thread.start();
+    }
+
+    private void run() {
+        try {
+            for (Runnable task = nextTask(); task != null; task = nextTask()) {
+                runOrAbort(task);
+            }
+            log.close();
+            locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
+        } catch (Throwable e) { // for example out of memory
+            ended.completeExceptionally(e);
+            LOG.log(Level.SEVERE, e, () -> "Consumer " + assignment.name() + " has stopped");
+        }
+    }
+
+    /** Waits for a task; returns {@code null} after the last one. */
+    private Runnable nextTask() {
+        lock.lock();
+        try {
+            while (tasks.isEmpty() && !rules.isEnded()) {
+                wakeMs = rules.advance();
+                wakeReader();
+                if (mustDispatch()) {
+                    tasks.add(() -> executor.execute(this::deliver));
+                }
+                if (tasks.isEmpty() && !rules.isEnded()) {
+                    hasTask.await(wakeMs - nowMs(), MILLISECONDS);
+                }
+            }
+        } catch (InterruptedException | RuntimeException | Error e) {
+            rules.abort("its thread has failed or was interrupted", e);
+            wakeReader();
+        } finally {
+            lock.unlock();
+        }
+        return locked(tasks::poll);
+    }
+
+    private void runOrAbort(Runnable task) {
+        try {
+            task.run();
+        } catch (Throwable e) {
+            change(() -> rules.abort("an internal step has failed", e));
+        }
+    }
+
+    private long nowMs() {
+        return (System.nanoTime() - startNanos) / 1_000_000;
+    }
+
+    private <T> T locked(Supplier<T> step) {
+        lock.lock();
+        try {
+            return step.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Tells the rules of an event, and starts what follows from it. */
+    private void change(Runnable event) {
+        boolean mustDispatch = locked(() -> {
+            try {
+                event.run();
+                advance();
+            } catch (RuntimeException | Error e) { // the rules may be in any state, so they must not store a position
+                rules.abort("an internal step has failed", e);
+                advance();
+            }
+            return mustDispatch();
+        });
+        if (mustDispatch) {
+            runOrAbort(() -> executor.execute(this::deliver));
+        }
+    }
+
+    private void advance() {
+        long dueMs = rules.advance();
+        if (dueMs < wakeMs || !tasks.isEmpty() || rules.isEnded()) {
+            hasTask.signal();
+        }
+        wakeReader();
+    }
+
+    private void wakeReader() {
+        if (blocked != null && blocked.hasRoom()) {
+            blocked = null;
+            hasRoom.signalAll();
+        }
+    }
+
+    private boolean mustDispatch() {
+        boolean isDue = !isDispatched && rules.canDeliver();
+        isDispatched |= isDue;
+        return isDue;
+    }
+
+    /** Calls the handler for one entry after another. */
+    private void deliver() {
+        runOrAbort(() -> {
+            Attempt attempt = locked(rules::deliver);
+            for (int count = 1; attempt != null; count++) {
+                attempt = handle(attempt, count < MAX_ENTRIES_IN_A_ROW);
+            }
+        });
+        change(() -> isDispatched = false);
+    }
+
+    /** @return the next attempt; {@code null} for none */
+    private Attempt handle(Attempt attempt, boolean mayContinue) {
+        boolean isAcknowledged = call(attempt);
+        return locked(() -> {
+            rules.returned();
+            if (isAcknowledged) {
+                rules.acknowledge(attempt);
+            }
+            advance();
+            return mayContinue ? rules.deliver() : null;
+        });
+    }
+
+    /** @return true if the handler has acknowledged the entry by returning */
+    private boolean call(Attempt attempt) {
+        handlerThread = Thread.currentThread();
+        try {
+            CompletionStage<?> result = Objects.requireNonNull(handler.handle(attempt), "The handler returned null");
+            if (result == ACKNOWLEDGED) {
+                return true;
+            }
+            result.whenComplete((any, failure) -> settle(attempt, failure));
+        } catch (Throwable e) {
+            settle(attempt, e);
+        } finally {
+            handlerThread = null;
+            Thread.interrupted(); // the next call has a flag of its own
+        }
+        return false;
+    }
+
+    private void settle(Attempt attempt, Throwable failure) {
+        if (failure == null) {
+            change(() -> rules.acknowledge(attempt));
+            return;
+        }
+        Throwable cause = unwrap(failure);
+        String error = describe(cause);
+        attempt.refuseOutput();
+        change(() -> rules.fail(attempt, error, cause));
+    }
+
+    private static String describe(Throwable failure) {
+        try {
+            return Objects.requireNonNull(failure.toString());
+        } catch (RuntimeException e) { // an exception of the application may compute its message
+            return failure.getClass().getName();
+        }
+    }
+
+    private static Throwable unwrap(Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+
+    @Override
+    public boolean isActive() {
+        return locked(rules::isOwner);
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return locked(rules::failure);
+    }
+
+    @Override
+    public void request(long entries) {
+        if (entries < 1) {
+            throw new IllegalArgumentException("Invalid request: expected 1 or more entries, not " + entries);
+        }
+        change(() -> rules.request(entries));
+    }
+
+    @Override
+    public void stop() {
+        change(rules::stop);
+    }
+
+    @Override
+    public void close() {
+        stop();
+        if (Thread.currentThread() != handlerThread) {
+            try {
+                ended.get();
+            } catch (ExecutionException e) {
+                // The consumer has logged its failure.
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> ended() {
+        return ended.copy();
+    }
+
+    /** Leaves each request to the consumer's thread, and brings each answer back under the lock. */
+    private final class RealSurroundings implements Surroundings {
+
+        @Override
+        public long nowMs() {
+            return RunningConsumer.this.nowMs();
+        }
+
+        @Override
+        public void readPosition(Consumer<FeedPage> answer, Consumer<Failure> failure) {
+            send(() -> log.stream(assignment.positionStream()).readLast(), answer, failure);
+        }
+
+        @Override
+        public void append(
+                List<Output> output,
+                String position,
+                Bookmark expected,
+                LongConsumer answer,
+                Consumer<Failure> failure) {
+            String stream = assignment.positionStream();
+            send(
+                    () -> log.appendAll(atomic(output).add(stream, position).expect(stream, expected)),
+                    first -> answer.accept(first.offset() + output.size()),
+                    failure);
+        }
+
+        private static AtomicAppend atomic(List<Output> output) {
+            Map<String, List<String>> byStream = output.stream()
+                    .collect(groupingBy(Output::stream, LinkedHashMap::new, mapping(Output::message, toList())));
+            AtomicAppend append = new AtomicAppend();
+            for (Map.Entry<String, List<String>> stream : byStream.entrySet()) {
+                append = append.addAll(stream.getKey(), stream.getValue());
+            }
+            return append;
+        }
+
+        private <T> void send(Supplier<CompletionStage<T>> request, Consumer<T> answer, Consumer<Failure> failure) {
+            tasks.add(() -> {
+                CompletionStage<T> result;
+                try {
+                    result = request.get();
+                } catch (IllegalArgumentException e) { // the client knows that the log would refuse a message
+                    result = CompletableFuture.failedStage(e);
+                }
+                result.whenComplete((value, thrown) -> change(
+                        thrown == null
+                                ? () -> answer.accept(value)
+                                : () -> failure.accept(Failure.of(unwrap(thrown)))));
+            });
+        }
+
+        @Override
+        public Optional<String> whyLate() {
+            return log.failure();
+        }
+
+        @Override
+        public Runnable follow(String streams, Bookmark from, Reader reader) {
+            CompletableFuture<Follower> started = new CompletableFuture<>();
+            tasks.add(() -> {
+                Follower follower = log.feed(streams).follow(from, event -> receive(reader, event));
+                started.complete(follower);
+                follower.ended().whenComplete((any, thrown) -> {
+                    Throwable cause = thrown == null ? new IllegalStateException("Closed") : unwrap(thrown);
+                    change(() -> reader.failed(Failure.of(cause)));
+                });
+            });
+            return () -> tasks.add(() -> started.thenAccept(Follower::close));
+        }
+
+        /** Blocks the subscription while the reader has no room. The client then stops reading, too. */
+        private void receive(Reader reader, FeedEvent event) {
+            change(() -> {
+                while (!reader.hasRoom()) {
+                    blocked = reader;
+                    hasRoom.awaitUninterruptibly();
+                }
+                reader.accept(event);
+            });
+        }
+
+        @Override
+        public void report(Level level, String text, Throwable cause) {
+            tasks.add(() -> {
+                try {
+                    LOG.log(level, text, cause);
+                } catch (RuntimeException e) { // the logger cannot print an exception of the application
+                    LOG.log(level, text);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package io.replicatedlog.system.promises;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.client.AppendOptions;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.client.consumer.Delivery;
+import io.replicatedlog.client.consumer.EntryHandler;
+import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.system.fixture.SharedCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Consumers whose client knows only a secondary. */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class ConsumersIT extends SharedCluster.HealedBeforeEach {
+
+    private static final Duration SOON = Duration.ofSeconds(60);
+
+    /** No instance takes over within a test, so one that continues was handed the name. */
+    private static final ConsumerOptions LONG_LEASE = new ConsumerOptions().lease(Duration.ofHours(1));
+
+    private final List<String> handled = new CopyOnWriteArrayList<>();
+    private LogClient log;
+
+    @BeforeEach
+    void connect() {
+        log = LogClient.of(cluster.secondary(1).url());
+    }
+
+    @AfterEach
+    void disconnect() {
+        log.close();
+    }
+
+    @Test
+    void shouldHandOverAtTheCloseAndReplayAfterARewind() {
+        long first = append("sale-1", "a");
+        append("other", "not for it");
+        append("sale-2", "b");
+        LogConsumer one = log.consume("sales", "sale-*", LONG_LEASE, noting("one"));
+        awaitHandled("one a 0", "one b 0");
+        LogConsumer two = log.consume("sales", "sale-*", LONG_LEASE, noting("two"));
+        append("sale-1", "c");
+        awaitHandled("one c 0");
+        assertThat(two.isActive()).isFalse();
+
+        one.close();
+        append("sale-3", "d");
+        awaitHandled("two d 0");
+
+        assertThat(new Consumers(log).rewind("sales", first + 1)).isEqualTo(1);
+        awaitHandled("two b 1", "two c 1", "two d 1");
+    }
+
+    @Test
+    void shouldStoreOutputOnceAndRecordWhatFailsForGood() {
+        append("jobs", "good", "error", "too large", "last");
+
+        log.consume("worker", "jobs", new ConsumerOptions().attempts(2), entry -> {
+            entry.append("results", entry.message() + " " + entry.attempt());
+            if (entry.message().equals("error")) {
+                throw new StackOverflowError("half a pair: \ud83d");
+            }
+            if (entry.message().equals("too large")) {
+                entry.append("results", "x".repeat(2 << 20));
+            }
+        });
+
+        await().atMost(SOON).until(() -> messages("results").size() == 2);
+        assertThat(messages("results")).containsExactly("good 1", "last 1");
+        assertThat(messages("failed:worker"))
+                .satisfiesExactly(
+                        error -> assertThat(error)
+                                .contains("\"attempts\":2", "StackOverflowError", "\"message\":\"error\""),
+                        large -> assertThat(large).contains("refuses its output", "\"message\":\"too large\""));
+    }
+
+    @Test
+    void shouldLetAHandlerCloseItsClient() {
+        append("stops", "a", "stop", "b");
+        LogClient own = LogClient.of(cluster.secondary(1).url());
+
+        join(own.consume("stopper", "stops", LONG_LEASE, entry -> {
+                    noting("one").handle(entry);
+                    if (entry.message().equals("stop")) {
+                        own.close();
+                    }
+                })
+                .ended());
+
+        log.consume("stopper", "stops", LONG_LEASE, noting("two"));
+        awaitHandled("one a 0", "one stop 0", "two b 0");
+    }
+
+    private record Open(Delivery entry, CompletableFuture<Void> result) {}
+
+    @Test
+    void shouldStoreOnlyTheAcknowledgedPrefix() throws InterruptedException {
+        append("tasks", "a", "b", "c", "d");
+        BlockingQueue<Open> open = new LinkedBlockingQueue<>();
+        LogConsumer consumer =
+                log.consumeAsync("async", "tasks", LONG_LEASE.onDemand().closeTimeout(Duration.ZERO), entry -> {
+                    CompletableFuture<Void> result = new CompletableFuture<>();
+                    open.add(new Open(entry, result));
+                    return result;
+                });
+
+        consumer.request(3);
+        List<Open> three = List.of(open.take(), open.take(), open.take());
+        three.get(2).result().complete(null);
+        three.get(0).result().complete(null);
+        await().atMost(SOON).until(() -> new Consumers(log)
+                .list().stream()
+                        .anyMatch(status -> status.name().equals("async")
+                                && status.position() == three.get(1).entry().offset()));
+        consumer.close();
+
+        assertThat(open).isEmpty();
+        log.consume("async", "tasks", LONG_LEASE, noting("two"));
+        awaitHandled("two b 0", "two c 0", "two d 0");
+    }
+
+    @Test
+    void shouldCatchUpWithMoreThanItHolds() {
+        List<String> many = IntStream.range(0, 9_000).mapToObj(String::valueOf).toList();
+        append("many", many.toArray(String[]::new));
+        BlockingQueue<String> received = new LinkedBlockingQueue<>();
+
+        log.consume("counter", "many", entry -> received.add(entry.message()));
+
+        await().atMost(SOON).until(() -> received.size() >= many.size());
+        assertThat(List.copyOf(received)).isEqualTo(many);
+    }
+
+    private EntryHandler noting(String instance) {
+        return entry -> handled.add(instance + " " + entry.message() + " " + entry.generation());
+    }
+
+    private void awaitHandled(String... expected) {
+        await().atMost(SOON).until(() -> handled.size() >= expected.length);
+        assertThat(handled).containsExactly(expected);
+        handled.clear();
+    }
+
+    private long append(String stream, String... messages) {
+        return join(log.stream(stream).appendAll(List.of(messages), new AppendOptions()))
+                .offset();
+    }
+
+    private List<String> messages(String stream) {
+        return join(log.stream(stream).readAll()).entries().stream()
+                .map(FeedEvent.Entry::message)
+                .toList();
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+}
