@@ -65,6 +65,9 @@ final class ConsumerRules {
 
     private long storedSeenMs;
 
+    /** Set once a feed from offset 0 has begun. It reports no loss of a whole stream, so a read must look for a trim. */
+    private boolean mustCheckStart;
+
     /** The time since which this instance has seen unread entries behind {@link #stored}. */
     private long unreadSinceMs = NEVER;
 
@@ -140,6 +143,9 @@ final class ConsumerRules {
         if (isEnded) {
             return NEVER;
         }
+        if (request == null && readAtMs == NEVER && mustCheckStart) {
+            readAtMs = nowMs;
+        }
         if (request == null && readAtMs != NEVER) {
             if (isDue(readAtMs)) {
                 read();
@@ -209,8 +215,14 @@ final class ConsumerRules {
     private void read() {
         Request sent = new Request(nowMs);
         request = sent;
+        boolean checksStart = mustCheckStart;
         world.readPosition(
-                page -> answer(sent, () -> observe(page)),
+                page -> answer(sent, () -> {
+                    observe(page);
+                    if (checksStart && mustCheckStart) {
+                        checkStart(page);
+                    }
+                }),
                 failure -> answer(sent, () -> {
                     readProblem = "cannot read its position: " + failure.cause().getMessage();
                     readAgain(failure, backOff());
@@ -257,7 +269,10 @@ final class ConsumerRules {
         String formerOwner = stored == null ? "" : stored.owner();
         expected = new Bookmark(expected.logId(), offset + 1);
         request = null; // a pending append is this entry, or comes too late
-        readAtMs = maySubscribe ? NEVER : readAtMs;
+        if (maySubscribe) { // no read is needed any more
+            readAtMs = NEVER;
+            readProblem = null;
+        }
         backOffMs = 0;
         appendProblem = null;
         stored = usable(offset, message);
@@ -347,6 +362,7 @@ final class ConsumerRules {
         entries = cancel(entries);
         backlog.abandon();
         backlog = new Backlog(assignment, options, generation, from);
+        mustCheckStart = false;
         unreportedLoss = null;
     }
 
@@ -366,10 +382,24 @@ final class ConsumerRules {
 
     private void receive(FeedEvent event) {
         if (event instanceof FeedEvent.Trimmed) {
-            unreportedLoss = "may have lost entries: the log was trimmed to offset "
-                    + event.bookmark().offset() + " before they were read";
+            noteLoss(backlog.readEnd(), event.bookmark().offset());
+        } else if (backlog.readEnd() == 0) {
+            mustCheckStart = true;
         }
         backlog.add(event);
+    }
+
+    private void checkStart(FeedPage page) {
+        mustCheckStart = false;
+        if (page.start() > 0) {
+            noteLoss(0, page.start());
+            backlog.add(new FeedEvent.Trimmed(new Bookmark(page.next().logId(), backlog.readEnd())));
+        }
+    }
+
+    private void noteLoss(long from, long start) {
+        unreportedLoss = "may have lost entries" + (from == 0 ? ", unless it is new" : "")
+                + ": the log was trimmed to offset " + start + " before it had read that far";
     }
 
     private void unsubscribe() {
@@ -526,7 +556,8 @@ final class ConsumerRules {
     Optional<String> failure() {
         String why = lastingState();
         if (why == null && backlog.retry().failures() > 0) {
-            return Optional.of("Consumer " + assignment.name() + ": " + backlog.retry().why());
+            return Optional.of(
+                    "Consumer " + assignment.name() + ": " + backlog.retry().why());
         }
         return Optional.ofNullable(why).map(this::withName);
     }

@@ -53,8 +53,8 @@ public final class Consumers {
     private ConsumerStatus status(FeedEvent.Entry entry) {
         String name = entry.stream().substring(Assignment.POSITIONS.length());
         try {
-            StoredPosition stored = StoredPosition.parse(entry.offset(), entry.message())
-                    .orElseThrow(IllegalArgumentException::new);
+            StoredPosition stored =
+                    StoredPosition.parse(entry.offset(), entry.message()).orElseThrow(IllegalArgumentException::new);
             return status(new Assignment(name, stored.streams()), stored, entry.logId());
         } catch (IllegalArgumentException e) {
             return new ConsumerStatus(name, "", "", -1, 0, Optional.empty(), false);

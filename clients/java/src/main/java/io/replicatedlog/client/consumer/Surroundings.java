@@ -29,7 +29,8 @@ interface Surroundings {
      *
      * @param answer receives the offset of the position
      */
-    void append(List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure);
+    void append(
+            List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure);
 
     /** Returns why the pending append has no answer, if that is known. */
     Optional<String> whyLate();

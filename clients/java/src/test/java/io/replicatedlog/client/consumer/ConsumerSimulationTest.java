@@ -1,0 +1,197 @@
+package io.replicatedlog.client.consumer;
+
+import static io.replicatedlog.client.consumer.ConsumerInvariants.IDLE;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.NO_GAP;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.ONE_ACTIVE;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.ONE_WRITER;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.ORDER;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.OUTPUT_ONCE;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.PROGRESS;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.spi.ToolProvider;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the {@link ConsumerSimulation}. {@code -Dseed=N} repeats one run, and {@code -Dseeds=N} sets their number. */
+class ConsumerSimulationTest {
+
+    private static final int SEEDS = 300;
+    private static final String PACKAGE = ConsumerRules.class.getPackageName();
+
+    /** A fault in a copy of a class, and the invariant that must find it. White space in {@code before} does not count. */
+    record Mutant(String title, String invariant, Class<?> type, String before, String after) {
+        @Override
+        public String toString() {
+            return title;
+        }
+    }
+
+    static Stream<Mutant> mutants() {
+        return Stream.of(
+                new Mutant(
+                        "store a position past unacknowledged entries",
+                        NO_GAP,
+                        Backlog.class,
+                        "return open.isEmpty() ? waiting.peekFirst() : open.getFirst();",
+                        "return waiting.peekFirst();"),
+                new Mutant(
+                        "pass trimmed entries in silence",
+                        NO_GAP,
+                        ConsumerRules.class,
+                        "report(WARNING, unreportedLoss, null);",
+                        ""),
+                new Mutant(
+                        "repeat a failed entry after the later ones",
+                        ORDER,
+                        Backlog.class,
+                        "waiting.addFirst(new Attempt(",
+                        "waiting.addLast(new Attempt("),
+                new Mutant(
+                        "store a position after a failed condition, without reading again",
+                        ONE_WRITER,
+                        ConsumerRules.class,
+                        "position, expected,",
+                        "position, backOffMs == 0 ? expected : new Bookmark(expected.logId(), Long.MAX_VALUE),"),
+                new Mutant(
+                        "take over after the own lease, not the owner's",
+                        ONE_WRITER,
+                        ConsumerRules.class,
+                        "unreadSinceMs + stored.leaseMs()",
+                        "unreadSinceMs + options.leaseMs()"),
+                new Mutant(
+                        "count the lease from the answer",
+                        ONE_ACTIVE,
+                        ConsumerRules.class,
+                        "? sentMs : LONG_AGO;",
+                        "? storedSeenMs : LONG_AGO;"),
+                new Mutant(
+                        "keep output that is stored",
+                        OUTPUT_ONCE,
+                        ConsumerRules.class,
+                        "backlog.saved(stored.next());",
+                        "backlog.saved(stored.next() - 1);"),
+                new Mutant(
+                        "never read again after a broken subscription",
+                        PROGRESS,
+                        ConsumerRules.class,
+                        "readAgain(failure, RECONNECT_MS);",
+                        ""),
+                new Mutant(
+                        "renew without work",
+                        IDLE,
+                        ConsumerRules.class,
+                        "hasWork && isDue(leaseStartMs",
+                        "isDue(leaseStartMs"));
+    }
+
+    @Test
+    void shouldKeepItsInvariants() {
+        Long only = Long.getLong("seed");
+        LongStream seeds = only == null ? LongStream.range(0, Integer.getInteger("seeds", SEEDS)) : LongStream.of(only);
+
+        seeds.forEach(
+                seed -> assertThatNoException().as("seed %d", seed).isThrownBy(() -> ConsumerSimulation.run(seed)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void shouldCatch(Mutant mutant, @TempDir Path classes) throws Exception {
+        compile(mutant, classes);
+        Method run = new MutantLoader(classes)
+                .loadClass(ConsumerSimulation.class.getName())
+                .getDeclaredMethod("run", long.class);
+        run.setAccessible(true);
+
+        assertThat(LongStream.range(0, SEEDS)
+                        .anyMatch(seed -> failure(run, seed).startsWith(mutant.invariant())))
+                .as("a run breaks \"%s\"", mutant.invariant())
+                .isTrue();
+    }
+
+    private static String failure(Method run, long seed) {
+        try {
+            run.invoke(null, seed);
+            return "";
+        } catch (InvocationTargetException e) {
+            return String.valueOf(e.getCause().getMessage());
+        } catch (IllegalAccessException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private static void compile(Mutant mutant, Path classes) throws IOException, URISyntaxException {
+        Path original = Path.of(mutant.type()
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
+        String file = mutant.type().getName().replace('.', '/') + ".java";
+        String source = Files.readString(original.resolve("../../src/main/java").resolve(file));
+        Pattern before = Pattern.compile(mutant.before()
+                .replaceAll("\\s", "")
+                .chars()
+                .mapToObj(character -> Pattern.quote(Character.toString(character)))
+                .collect(joining("\\s*")));
+        assertThat(before.matcher(source).results())
+                .as("the places of %s", mutant.before())
+                .hasSize(1);
+        Path changed = Files.writeString(
+                classes.resolve(mutant.type().getSimpleName() + ".java"),
+                before.matcher(source).replaceFirst(Matcher.quoteReplacement(mutant.after())));
+
+        StringWriter messages = new StringWriter();
+        PrintWriter out = new PrintWriter(messages);
+        String[] options = {"-proc:none", "-d", classes.toString(), "-cp", original.toString(), changed.toString()};
+        assertThat(ToolProvider.findFirst("javac").orElseThrow().run(out, out, options))
+                .as(messages::toString)
+                .isZero();
+    }
+
+    /** Loads this package anew, and prefers the classes of the mutant. */
+    private static final class MutantLoader extends ClassLoader {
+        private final Path classes;
+
+        MutantLoader(Path classes) {
+            super(ConsumerSimulationTest.class.getClassLoader());
+            this.classes = classes;
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (!name.startsWith(PACKAGE + ".")) {
+                return super.loadClass(name, resolve);
+            }
+            Class<?> loaded = findLoadedClass(name);
+            if (loaded != null) {
+                return loaded;
+            }
+            String file = name.replace('.', '/') + ".class";
+            try (InputStream in = Files.exists(classes.resolve(file))
+                    ? Files.newInputStream(classes.resolve(file))
+                    : getParent().getResourceAsStream(file)) {
+                byte[] bytes = in.readAllBytes();
+                return defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.replicatedlog.client.consumer;
+
+import static io.replicatedlog.client.consumer.SimulatedLog.BILLING;
+
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.consumer.Attempt.Output;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.logging.Level;
+
+/** A process with the real {@link ConsumerRules}. It calls them as {@link RunningConsumer} does, in virtual time. */
+final class SimulatedInstance implements Surroundings {
+
+    /** Decides the fate of requests, answers and events. */
+    interface Network {
+
+        Network SOUND = new Network() {};
+
+        default long delayMs() {
+            return 1;
+        }
+
+        /** Returns whether a request times out, or a subscription breaks. */
+        default boolean fails() {
+            return false;
+        }
+
+        /** Returns whether an answer or an event arrives a second time. */
+        default boolean repeats() {
+            return false;
+        }
+    }
+
+    final String name;
+    final ConsumerOptions options;
+    final ConsumerRules rules;
+    final List<String> reports = new ArrayList<>();
+
+    /** Calls {@link #finish}, at once or later. A synchronous handler also delays {@link ConsumerRules#returned}. */
+    BiConsumer<SimulatedInstance, Attempt> handler = (self, attempt) -> self.finish(attempt, 0, true);
+
+    Network network = Network.SOUND;
+    boolean isAsync;
+    boolean isKilled;
+    long pausedUntilMs;
+
+    private final Timeline time;
+    private final SimulatedLog log;
+    private final ConsumerInvariants invariants;
+    private final long startMs;
+    private long wakeMs = ConsumerRules.NEVER;
+
+    SimulatedInstance(
+            String name, ConsumerOptions options, Timeline time, SimulatedLog log, ConsumerInvariants invariants) {
+        this.name = name;
+        this.options = options;
+        this.time = time;
+        this.log = log;
+        this.invariants = invariants;
+        this.startMs = time.nowMs();
+        this.rules = new ConsumerRules(BILLING, options, name, this);
+        after(0, () -> {});
+    }
+
+    /** Runs a step of this process, once it is not paused. */
+    void after(long delayMs, Runnable step) {
+        time.after(delayMs, () -> {
+            if (time.nowMs() < pausedUntilMs) {
+                after(pausedUntilMs - time.nowMs(), step);
+            } else if (!isKilled) {
+                step.run();
+                advance();
+            }
+        });
+    }
+
+    private void advance() {
+        long dueMs = rules.advance();
+        if (dueMs < wakeMs) {
+            wakeMs = dueMs;
+            after(dueMs - nowMs(), () -> wakeMs = wakeMs == dueMs ? ConsumerRules.NEVER : wakeMs);
+        }
+        if (rules.canDeliver()) {
+            after(0, this::deliver);
+        }
+    }
+
+    private void deliver() {
+        Attempt attempt = rules.deliver();
+        if (attempt != null) {
+            invariants.delivered(this, attempt);
+            handler.accept(this, attempt);
+            if (isAsync) {
+                rules.returned();
+            }
+        }
+    }
+
+    /** Ends an attempt after a time. */
+    void finish(Attempt attempt, long durationMs, boolean isSuccess) {
+        Runnable settle = () -> {
+            if (isSuccess) {
+                rules.acknowledge(attempt);
+            } else {
+                rules.fail(attempt, "no luck", null);
+            }
+        };
+        after(durationMs, () -> {
+            invariants.finished(this, attempt, isSuccess);
+            if (!isAsync) {
+                rules.returned();
+            }
+            answer(0, settle);
+        });
+    }
+
+    private void answer(long delayMs, Runnable answer) {
+        if (delayMs == 0) {
+            answer.run();
+        } else {
+            after(delayMs, answer);
+        }
+        if (network.repeats()) {
+            after(delayMs + network.delayMs(), answer);
+        }
+    }
+
+    private void fail(Consumer<Failure> failure, Failure.Kind kind) {
+        answer(network.delayMs(), () -> failure.accept(new Failure(kind, new IllegalStateException(kind.name()))));
+    }
+
+    @Override
+    public long nowMs() {
+        return time.nowMs() - startMs;
+    }
+
+    @Override
+    public void readPosition(Consumer<FeedPage> answer, Consumer<Failure> failure) {
+        time.after(network.delayMs(), () -> {
+            FeedPage page = log.readLast();
+            if (network.fails()) {
+                fail(failure, Failure.Kind.UNKNOWN);
+            } else {
+                answer(network.delayMs(), () -> answer.accept(page));
+            }
+        });
+    }
+
+    /** A late answer is also what a repeated key gets: the first outcome, whatever has happened since. */
+    @Override
+    public void append(
+            List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure) {
+        boolean timesOut = network.fails();
+        if (timesOut) { // the log receives the request before that, afterwards or never
+            fail(failure, Failure.Kind.UNKNOWN);
+            if (network.repeats()) {
+                return;
+            }
+        }
+        time.after(network.delayMs(), () -> {
+            Optional<Failure.Kind> refusal = log.check(output, expected);
+            if (refusal.isEmpty()) {
+                invariants.storing(this, output, position);
+                output.forEach(one -> log.append(one.stream(), one.message()));
+                long offset = log.append(BILLING.positionStream(), position);
+                if (!timesOut) {
+                    answer(network.delayMs(), () -> answer.accept(offset));
+                }
+            } else if (!timesOut) {
+                fail(failure, refusal.get());
+            }
+        });
+    }
+
+    @Override
+    public Optional<String> whyLate() {
+        return Optional.empty();
+    }
+
+    @Override
+    public Runnable follow(String streams, Bookmark from, Reader reader) {
+        Feed feed = new Feed(streams.replace("*", ""), from, reader);
+        log.followers.add(feed);
+        feed.run();
+        return () -> log.followers.remove(feed);
+    }
+
+    /** A subscription at a node that may lag. One that is cancelled still sends the events that were under way. */
+    private final class Feed implements Runnable {
+        private final String prefix;
+        private final String logId;
+        private final Reader reader;
+        private int next;
+        private boolean isDue;
+
+        Feed(String prefix, Bookmark from, Reader reader) {
+            this.prefix = prefix;
+            this.logId = from.logId();
+            this.reader = reader;
+            this.next = (int) from.offset();
+        }
+
+        @Override
+        public void run() {
+            if (!isDue) {
+                isDue = true;
+                int end = log.end();
+                after(network.delayMs(), () -> send(end));
+            }
+        }
+
+        private void send(int end) {
+            if (!logId.equals(log.id) || network.fails() && network.fails()) {
+                fail(reader::failed, logId.equals(log.id) ? Failure.Kind.UNKNOWN : Failure.Kind.REPLACED);
+                return;
+            }
+            if (next < log.start) {
+                boolean isReported = next > 0; // from 0, a node is silent about a stream that it has forgotten
+                next = log.start;
+                if (isReported) {
+                    reader.accept(new FeedEvent.Trimmed(new Bookmark(logId, next)));
+                }
+            }
+            while (next < end && reader.hasRoom()) {
+                FeedEvent.Entry entry = log.entries.get(next++);
+                FeedEvent event = entry.stream().startsWith(prefix) ? entry : new FeedEvent.Progress(entry.bookmark());
+                answer(0, () -> reader.accept(event));
+            }
+            isDue = false;
+            if (next < log.end() && log.followers.contains(this)) {
+                run();
+            }
+        }
+    }
+
+    @Override
+    public void report(Level level, String text, Throwable cause) {
+        reports.add(level + " " + text);
+    }
+}
