@@ -67,3 +67,14 @@ tests:
       - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogNobodyLeads", alertstate="firing", severity="critical"})
         eval_time: 5m
         exp_samples: [{labels: '{}', value: 1}]
+
+  - name: one consumer keeps up, and one stays behind through a fail-over
+    interval: 15s
+    input_series:
+      - {series: 'replicatedlog_consumer_unread_age_seconds{job="log", instance="n1", consumer="totals"}', values: 1x20}
+      - {series: 'replicatedlog_consumer_unread_age_seconds{job="log", instance="n1", consumer="billing"}', values: 90+15x17 stale}
+      - {series: 'replicatedlog_consumer_unread_age_seconds{job="log", instance="n2", consumer="billing"}', values: _x18 360+15x2}
+    promql_expr_test:
+      - expr: count by (consumer) (ALERTS{alertname="ReplicatedLogConsumerFallsBehind", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{consumer="billing"}', value: 1}]

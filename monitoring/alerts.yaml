@@ -80,6 +80,23 @@ groups:
           summary: "{{ $labels.secondary }} lacks {{ $value }} entries, and more each minute"
           description: "Check its disk and its network: docs/operations.md#alarms"
 
+      # The primary reads the positions from the log, so this also finds a consumer without any instance.
+      - alert: ReplicatedLogConsumerFallsBehind
+        expr: max by (namespace, job, consumer) (replicatedlog_consumer_unread_age_seconds) > 300
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer {{ $labels.consumer }} has not handled an entry that is {{ $value | humanizeDuration }} old"
+          description: "Check that an instance runs, and its log lines: docs/consume.md#operate"
+
+      - alert: ReplicatedLogConsumersUnmeasured
+        expr: max by (namespace, job) (replicatedlog_consumers_unmeasured) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Some consumer could fall behind without an alert"
+          description: "A position is invalid, the search for unread entries is too slow, or there are more than 500 consumers. Run replicated-log consumers: docs/consume.md#operate"
+
       - alert: ReplicatedLogSlowForces
         expr: >-
           histogram_quantile(0.99, sum by (instance, le) (rate(replicatedlog_force_duration_seconds_bucket[5m]))) > 0.25

@@ -3,6 +3,7 @@
 import { call, json, Refused, useToken } from './api.js';
 import { Append } from './append.js';
 import { Charts } from './charts.js';
+import { Consumers } from './consumers.js';
 import { copy, quoted } from './curl.js';
 import { Epochs } from './epochs.js';
 import { drawEvents } from './events.js';
@@ -201,3 +202,4 @@ $('tail-curl').addEventListener('click', () => copy($('tail').querySelector('.co
 
 look();
 sample();
+new Consumers($('consumers')).watch(() => cluster !== null && $('token-form').hidden);

@@ -116,6 +116,21 @@ class ConsoleIT {
     }
 
     @Test
+    void shouldShowConsumersAndWhatTheyHaveNotRead() {
+        long next = appendTo("ticket-1", "handled") + 1;
+        appendTo("consumer:tickets", "{\"streams\":\"ticket-*\",\"next\":" + next + ",\"owner\":\"<b>a/1\"}");
+        appendTo("consumer:wrong", "hello");
+        awaitText("#consumers tbody", "tickets ticket-* <b>a/1");
+        awaitText("#consumers tbody td:last-child", "none");
+        awaitText("#consumers tbody", "invalid position");
+
+        appendTo("ticket-2", "unread");
+
+        awaitText("#consumers tbody td:last-child", "s old");
+        picture("consumers");
+    }
+
+    @Test
     void shouldShowNodesThatAreCutOffUntilTheyReturn() {
         try {
             block(cluster.secondary(2), true);

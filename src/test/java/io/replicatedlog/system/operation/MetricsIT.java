@@ -1,6 +1,7 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
@@ -40,14 +41,20 @@ class MetricsIT {
                 1,
                 Map.of("HEALTHCHECK_PERIOD_MILLISECOND", "2000")); // the quorum is lost only after the answer 202
         LogClient primary = cluster.primary().client();
-        primary.append("one", 1);
+        primary.append("consumer:billing", "{\"streams\":\"*\",\"next\":0,\"owner\":\"a\"}", 1, 60_000);
         primary.append("two", 2);
         primary.append("none", 9);
         cluster.secondary(1).kill();
         primary.append("waits in vain", 2, 100);
         cluster.awaitHealth(cluster.secondary(1), "UNHEALTHY");
         primary.append("refused", 1);
-        metrics = Metrics.of(primary);
+        metrics = await().atMost(1, TimeUnit.MINUTES)
+                .until(
+                        () -> Metrics.of(primary),
+                        all -> all.names().stream()
+                                        .filter(name -> name.startsWith("replicatedlog_consumer_"))
+                                        .count()
+                                == 3);
     }
 
     @Test
@@ -83,12 +90,12 @@ class MetricsIT {
         assertThat(metrics.value("replicatedlog_log_bytes")).isGreaterThan(100);
     }
 
-    /** Labels are statuses, write concerns, outcomes of elections, bounds of buckets, and members. */
+    /** Labels are statuses, write concerns, outcomes of elections, bounds of buckets, members, and a limited number of consumers. */
     @Test
     void shouldHaveOnlyLabelsWithFewValues() {
         assertThat(metrics.series())
-                .allMatch(series ->
-                        series.matches("[^{]+\\{(?:(?:mp_scope|mp_app|status|w|secondary|outcome|le)=\"[^\"]*\",?)*}"));
+                .allMatch(series -> series.matches(
+                        "[^{]+\\{(?:(?:mp_scope|mp_app|status|w|secondary|outcome|le|consumer|owner)=\"[^\"]*\",?)*}"));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.promises;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -11,8 +12,12 @@ import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.system.fixture.SharedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -125,10 +130,12 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
         List<Open> three = List.of(open.take(), open.take(), open.take());
         three.get(2).result().complete(null);
         three.get(0).result().complete(null);
-        await().atMost(SOON).until(() -> new Consumers(log)
-                .list().stream()
-                        .anyMatch(status -> status.name().equals("async")
-                                && status.position() == three.get(1).entry().offset()));
+        await().atMost(SOON)
+                .until(() -> new Consumers(log)
+                        .list().stream()
+                                .anyMatch(status -> status.name().equals("async")
+                                        && status.position()
+                                                == three.get(1).entry().offset()));
         consumer.close();
 
         assertThat(open).isEmpty();
@@ -146,6 +153,71 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
 
         await().atMost(SOON).until(() -> received.size() >= many.size());
         assertThat(List.copyOf(received)).isEqualTo(many);
+    }
+
+    @Test
+    void shouldContinueAfterATrimAndInANewLog() {
+        append("kept", "handled");
+        LogConsumer one = log.consume("keeper", "kept", LONG_LEASE, noting("one"));
+        awaitHandled("one handled 0");
+        one.close();
+        long start = append("kept", "lost", "left") + 1;
+        assertThat(primary.post("/api/v1/trim", "{\"before\":" + start + "}").status())
+                .isEqualTo(200);
+        await().atMost(SOON).until(() -> cluster.secondary(1).client().cluster().getInt("start") == start);
+
+        try (LogLines lines = new LogLines(LogConsumer.class)) {
+            log.consume("keeper", "kept", LONG_LEASE, noting("two"));
+            awaitHandled("two left 0");
+            await().atMost(SOON).until(() -> lines.all().toString().contains("may have lost entries"));
+        }
+
+        assertThat(primary.post("/api/test/clean", "").status()).isEqualTo(200);
+        primary.append("kept", "new", 3, 60_000);
+        awaitHandled("two new 0");
+    }
+
+    @Test
+    void shouldShowAConsumerWithoutInstancesToOperators() throws Exception {
+        append("seen", "handled");
+        LogConsumer consumer = log.consume("watched", "seen*", noting("one"));
+        awaitHandled("one handled 0");
+        awaitMetric("owner\\{consumer=\"watched\".*owner=\"\\S+\".* 1.0", true);
+        consumer.close();
+        long unread = append("seen-2", "unread");
+        long unreadMs = join(log.stream("seen-2").last()).orElseThrow().timestamp();
+
+        awaitMetric("unread_age_seconds\\{consumer=\"watched\".* [1-9].*", true);
+        awaitMetric("owner\\{consumer=\"watched\".*", false);
+        assertThat(command("consumers")).containsPattern("watched +seen\\* +- +\\d+ +0 +\\d+[sm]\n");
+        assertThat(command("consumers", "rewind", "watched", "--since", "" + unreadMs))
+                .isEqualTo("watched continues at offset " + unread + ", in generation 1\n");
+        assertThat(command("consumers", "--json"))
+                .contains("{\"name\":\"watched\",\"streams\":\"seen*\",\"position\":" + unread
+                        + ",\"generation\":1,\"oldestUnread\":" + unreadMs + "}");
+    }
+
+    private void awaitMetric(String pattern, boolean isThere) {
+        await().atMost(SOON)
+                .until(() -> isThere
+                        == primary.get("/metrics?scope=application")
+                                .body()
+                                .lines()
+                                .anyMatch(line -> line.matches("replicatedlog_consumer_" + pattern)));
+    }
+
+    /** Runs the program {@code replicated-log}, and returns its output. */
+    private static String command(String... arguments) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-jar",
+                "target/replicated-log.jar"));
+        line.addAll(List.of(arguments));
+        line.addAll(List.of("--url", cluster.secondary(1).url()));
+        Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
     }
 
     private EntryHandler noting(String instance) {

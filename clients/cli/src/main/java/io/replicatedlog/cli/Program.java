@@ -23,6 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             AppendLines.class,
             ReadEntries.class,
             ListStreams.class,
+            ListConsumers.class,
             ShowStatus.class,
             ChangeMembers.class,
             Promote.class,

@@ -1,0 +1,128 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.Consumers;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.concurrent.Callable;
+import java.util.function.ToLongFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "rewind",
+        description = "Move the position of a consumer, also while it runs, and raise its generation.")
+final class RewindConsumer implements Callable<Integer> {
+
+    private static final String NUMBER = "[0-9]{1,18}";
+
+    private final Shell shell;
+
+    @Mixin
+    Connection connection;
+
+    @Parameters(paramLabel = "NAME", description = "The consumer.")
+    String name;
+
+    @Option(names = "--to", paramLabel = "OFFSET", description = "The next offset to handle, start or end.")
+    String to;
+
+    @Option(
+            names = "--since",
+            paramLabel = "TIME",
+            description = "Handle the entries from this time on: 2026-05-01T08:00:00Z, or milliseconds since 1970.")
+    String since;
+
+    @Option(
+            names = "--streams",
+            paramLabel = "STREAMS",
+            description = "What the consumer reads from now on. Needed if it has no position.")
+    String streams;
+
+    RewindConsumer(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() {
+        if (!connection
+                .command
+                .commandLine()
+                .getParent()
+                .getParseResult()
+                .matchedOptions()
+                .isEmpty()) {
+            throw connection.misuse("Give the options after rewind"); // else the default URL could be another log
+        }
+        ToLongFunction<LogClient> target = target();
+        try (LogClient log = connection.client().build()) {
+            long offset = target.applyAsLong(log);
+            Consumers consumers = new Consumers(log);
+            long generation =
+                    streams == null ? consumers.rewind(name, offset) : consumers.rewind(name, streams, offset);
+            shell.print(name + " continues at offset " + offset + ", in generation " + generation);
+            return 0;
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(e.getMessage());
+        }
+    }
+
+    private ToLongFunction<LogClient> target() {
+        if ((to == null) == (since == null)) {
+            throw connection.misuse("Give either --to or --since");
+        }
+        if (since != null) {
+            long timeMs = sinceMs();
+            return log -> firstSince(log, timeMs);
+        }
+        return switch (to) {
+            case "start" -> log -> ends(log).start();
+            case "end" -> log -> ends(log).committed();
+            default -> {
+                if (!to.matches(NUMBER)) {
+                    throw connection.misuse("--to must be an offset, start or end");
+                }
+                yield log -> Long.parseLong(to);
+            }
+        };
+    }
+
+    private long sinceMs() {
+        try {
+            return since.matches(NUMBER)
+                    ? Long.parseLong(since)
+                    : OffsetDateTime.parse(since).toInstant().toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw connection.misuse("--since must be a time like 2026-05-01T08:00:00Z, or milliseconds since 1970");
+        }
+    }
+
+    private static FeedPage ends(LogClient log) {
+        return log.feed().readEnd(Level.LINEARIZABLE).toCompletableFuture().join();
+    }
+
+    /** Bisects the log for its first entry at or after a time; returns the end if there is none. */
+    private static long firstSince(LogClient log, long timeMs) {
+        FeedPage ends = ends(log);
+        long low = ends.start();
+        long high = ends.committed();
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            FeedPage page = log.feed()
+                    .read(new Bookmark(ends.next().logId(), middle), 1, Level.LINEARIZABLE)
+                    .toCompletableFuture()
+                    .join();
+            if (page.entries().get(0).timestamp() < timeMs) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+}
