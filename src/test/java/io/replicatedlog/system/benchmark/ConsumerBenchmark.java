@@ -1,0 +1,168 @@
+package io.replicatedlog.system.benchmark;
+
+import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
+import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Pause;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Measures consumers at a secondary of three nodes with file storage. Not a test: only {@code ./lab bench} runs it. */
+class ConsumerBenchmark {
+
+    private static final int SAMPLES = Integer.getInteger("bench.samples", 1_000);
+    private static final int ENTRIES = Integer.getInteger("bench.entries", 2_000_000);
+    private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
+
+    /** Together more than the heap of a {@link ConsumerProcess}. */
+    private static final int LARGE_ENTRIES = 200;
+
+    private static final int QUIET_MS = 20;
+    private static final int IDLE_CONSUMERS = 100;
+    private static final int IDLE_MS = 35_000;
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final BlockingQueue<Long> arrivalsNs = new LinkedBlockingQueue<>();
+    private String secondary;
+
+    /** Knows all nodes. */
+    private LogClient writer;
+
+    /** Knows one secondary. */
+    private LogClient reader;
+
+    @Test
+    void shouldMeasureConsumers() throws Exception {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-consumers", 2, Map.of("JVM_ARGS", ""));
+                LogClient all = LogClient.of(
+                        cluster.nodes().stream().map(LibertyNode::url).toArray(String[]::new));
+                LogClient one = LogClient.of(cluster.secondary(1).url())) {
+            secondary = cluster.secondary(1).url();
+            writer = all;
+            reader = one;
+            measureCatchingUp("small", ENTRIES, 100, ROUNDS);
+            measureCatchingUp("large", LARGE_ENTRIES, 1_000_000, 1);
+            measureDelay();
+            measureCleanStop();
+            measureKill();
+            measureIdle();
+        }
+    }
+
+    private void measureCatchingUp(String stream, int entries, int bytes, int rounds) throws Exception {
+        String message = "x".repeat(bytes);
+        for (int i = 1; i < entries; i++) {
+            join(writer.ready());
+            writer.stream(stream).append(message);
+        }
+        join(writer.ready());
+        join(writer.stream(stream).append(message));
+        Process process = ConsumerProcess.start(secondary, stream, entries, rounds);
+        try (BufferedReader lines = process.inputReader()) {
+            lines.lines().forEach(line -> say("consumer catches up, %d entries of %d B: %s", entries, bytes, line));
+            assertThat(process.waitFor()).isZero();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private void measureDelay() throws InterruptedException {
+        LogConsumer consumer = consume("quiet");
+        double[] ms = new double[SAMPLES];
+        for (int i = -SAMPLES; i < SAMPLES; i++) { // the first half warms up
+            Pause.ofMs(i < 0 ? 1 : QUIET_MS);
+            ms[Math.max(0, i)] = appendAndAwaitMs("quiet", System.nanoTime());
+        }
+        consumer.close();
+        Arrays.sort(ms);
+        say("consumer, from an append to the handler: p50 %.1f ms, p99 %.1f ms", median(ms), ms[SAMPLES * 99 / 100]);
+    }
+
+    private void measureCleanStop() throws InterruptedException {
+        LogConsumer active = consume("stopped");
+        double[] ms = new double[ROUNDS];
+        for (int i = 0; i < ROUNDS; i++) {
+            appendAndAwaitMs("stopped", System.nanoTime());
+            LogConsumer next = consume("stopped");
+            Pause.ofMs(500); // it stands by
+            long startNs = System.nanoTime();
+            active.close();
+            ms[i] = appendAndAwaitMs("stopped", startNs);
+            active = next;
+        }
+        active.close();
+        say("consumer, another instance continues after a clean stop: at most %.0f ms", max(ms));
+    }
+
+    private void measureKill() throws IOException, InterruptedException {
+        Process process = ConsumerProcess.start(secondary, "killed", 0, 0);
+        try (BufferedReader lines = process.inputReader()) {
+            writer.stream("killed").append("first");
+            assertThat(lines.readLine()).isEqualTo("first");
+            LogConsumer next = consume("killed");
+            // The worst case: the instance dies just after it has stored a position.
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(10))
+                    .until(() -> join(writer.stream("consumer:killed").readAll())
+                                    .entries()
+                                    .size()
+                            > 1);
+            long startNs = System.nanoTime();
+            process.destroyForcibly().waitFor();
+            say(
+                    "consumer, another instance continues after SIGKILL, lease 15 s: %.0f ms",
+                    appendAndAwaitMs("killed", startNs));
+            next.close();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private void measureIdle() {
+        List<LogConsumer> consumers = IntStream.range(0, IDLE_CONSUMERS)
+                .mapToObj(i -> reader.consume("idle-" + i, "idle-" + i, entry -> {}))
+                .toList();
+        await().atMost(PATIENCE).until(() -> consumers.stream().allMatch(LogConsumer::isActive));
+        long before = join(writer.end(Level.LINEARIZABLE));
+        Pause.ofMs(IDLE_MS);
+        say(
+                "%d idle consumers: %d entries in %d s",
+                IDLE_CONSUMERS, join(writer.end(Level.LINEARIZABLE)) - before, IDLE_MS / 1_000);
+    }
+
+    private LogConsumer consume(String stream) {
+        return reader.consume(stream, stream, entry -> arrivalsNs.add(System.nanoTime()));
+    }
+
+    private double appendAndAwaitMs(String stream, long startNs) throws InterruptedException {
+        join(writer.stream(stream).append("message"));
+        Long arrivedNs = arrivalsNs.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        assertThat(arrivedNs).as("the time of the delivery").isGreaterThan(startNs);
+        return (arrivedNs - startNs) / 1e6;
+    }
+
+    private static double max(double[] values) {
+        return Arrays.stream(values).max().orElseThrow();
+    }
+
+    private static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+}
