@@ -32,6 +32,7 @@
     <microprofile.version>7.1</microprofile.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
+    <jackson.version>2.21.3</jackson.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>

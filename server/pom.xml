@@ -72,6 +72,12 @@
       <artifactId>rocksdbjni</artifactId>
       <version>${rocksdb.version}</version>
     </dependency>
+    <!-- Finds the values in JSON that is stored as it is. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+      <version>${jackson.version}</version>
+    </dependency>
     <!-- Draws the console's charts: served by this node, from META-INF/resources/webjars. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>

@@ -1,5 +1,5 @@
-# The HTTP API, complete: the platform does not scan the resources (microprofile-config.properties), and OpenApiTest
-# compares them with this file. Not described: the binary forms between nodes, and the testing API.
+# The HTTP API for clients: the platform does not scan the resources (microprofile-config.properties), and OpenApiTest
+# compares them with this file. The testing API is not described; docs/node-api.yaml has the calls between nodes.
 openapi: 3.1.0
 info:
   title: Replicated Log
@@ -12,8 +12,6 @@ tags:
     description: Entries that carry the name of a stream, and one order over all of them
   - name: Cluster
     description: The nodes, their roles and their health
-  - name: Node to node
-    description: Replication, promises and elections
 security:
   - token: []
 
@@ -22,6 +20,7 @@ paths:
   /api/v1/append:
     post:
       tags: [Log]
+      operationId: append
       summary: Append messages
       description: >-
         Appends a message at the end of the log and answers once w nodes hold it; or several messages, at consecutive
@@ -86,6 +85,7 @@ paths:
   /api/v1/appends:
     post:
       tags: [Log]
+      operationId: appendMany
       summary: Make independent appends in one request
       description: >-
         Each line is the JSON of one append, with the optional members key, since, expectEnd and logId in place of the headers
@@ -121,9 +121,59 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
+  /api/v1/ingest/{name}:
+    post:
+      tags: [Streams]
+      operationId: ingest
+      summary: Store events as programs send them
+      description: >-
+        The whole body is data, up to 16 MiB. JSON gives an entry for each value, and an array is split by one level. Other text
+        gives one entry, unless it is nothing but JSON objects. A CloudEvent is stored in its structured form. A body that
+        will never be accepted gets 422, and any failure that may pass gets 503.
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - name: split
+          in: query
+          description: "lines: each line of a text is an entry"
+          schema: { type: string, enum: [lines] }
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeoutMs"
+        - name: timeout
+          in: query
+          description: Ignored; Kubernetes sends it
+          schema: { type: string }
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {}
+            examples:
+              one:
+                value: { order: 17, state: paid }
+          application/x-ndjson:
+            schema: { type: string }
+          text/plain:
+            schema: { type: string }
+          "*/*":
+            schema: { type: string }
+      responses:
+        "200":
+          description: All events are stored
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Ingested" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "422": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
   /api/v1/messages:
     get:
       tags: [Log]
+      operationId: readMessages
       summary: Read messages
       description: >-
         Every message that this node holds at the moment of the call, in order, from the start of the log on; with from or
@@ -155,6 +205,7 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
     head:
       tags: [Log]
+      operationId: messagesEnd
       summary: Get the end offset
       parameters:
         - $ref: "#/components/parameters/messagesFrom"
@@ -180,6 +231,7 @@ paths:
   /api/v1/entries:
     get:
       tags: [Log]
+      operationId: readEntries
       summary: Read entries
       description: >-
         Entries from an offset on: a page as JSON; with Accept: application/x-ndjson one entry a line, streamed up to
@@ -191,6 +243,9 @@ paths:
         - $ref: "#/components/parameters/entriesLimit"
         - $ref: "#/components/parameters/entriesLevel"
         - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/since"
+        - $ref: "#/components/parameters/until"
+        - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/prefix"
@@ -271,12 +326,16 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
     head:
       tags: [Log]
+      operationId: entriesEnd
       summary: Get the end offset
       parameters:
         - $ref: "#/components/parameters/entriesFrom"
         - $ref: "#/components/parameters/entriesLimit"
         - $ref: "#/components/parameters/entriesLevel"
         - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/since"
+        - $ref: "#/components/parameters/until"
+        - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/prefix"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
@@ -300,6 +359,7 @@ paths:
   /api/v1/entries/{offset}:
     get:
       tags: [Log]
+      operationId: readEntry
       summary: Read one entry
       description: The entry at an offset; on the primary with the number of nodes that hold it.
       parameters:
@@ -331,6 +391,7 @@ paths:
   /api/v1/streams:
     get:
       tags: [Streams]
+      operationId: listStreams
       summary: List streams
       description: The named streams that have entries, in the order of their names
       parameters:
@@ -370,6 +431,7 @@ paths:
   /api/v1/streams/{name}:
     post:
       tags: [Streams]
+      operationId: appendToStream
       summary: Append to a stream
       description: >-
         Appends messages with the name of a stream, like /api/v1/append. A stream needs no creation.
@@ -427,6 +489,7 @@ paths:
         "507": { $ref: "#/components/responses/problem" }
     get:
       tags: [Streams]
+      operationId: readStream
       summary: Read a stream
       description: >-
         The committed entries of a stream: a page as JSON, lines with Accept: application/x-ndjson, or server-sent events with Accept:
@@ -443,6 +506,9 @@ paths:
           schema: { type: integer, format: int32, minimum: 1 }
         - $ref: "#/components/parameters/streamLevel"
         - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/since"
+        - $ref: "#/components/parameters/until"
+        - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/Log-Id"
@@ -494,6 +560,7 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
     head:
       tags: [Streams]
+      operationId: streamEnd
       summary: Get the offset from which a stream has no entries yet
       parameters:
         - $ref: "#/components/parameters/stream"
@@ -504,6 +571,9 @@ paths:
           schema: { type: integer, format: int32, minimum: 1 }
         - $ref: "#/components/parameters/streamLevel"
         - $ref: "#/components/parameters/waitMs"
+        - $ref: "#/components/parameters/since"
+        - $ref: "#/components/parameters/until"
+        - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
       responses:
@@ -526,6 +596,7 @@ paths:
   /api/v1/cluster:
     get:
       tags: [Cluster]
+      operationId: getCluster
       summary: Show the cluster
       description: >-
         The state as this node knows it: its role and its log; on the primary the quorum and every secondary, elsewhere
@@ -547,6 +618,7 @@ paths:
   /api/v1/ready:
     get:
       tags: [Cluster]
+      operationId: getReadiness
       summary: Ask whether clients may be sent to this node
       description: >-
         For load balancers; needs no token. A node is ready once it is a member and has caught up with the primary. A
@@ -568,6 +640,7 @@ paths:
   /api/v1/cluster/primary:
     get:
       tags: [Cluster]
+      operationId: getPrimary
       summary: Show the cluster as the primary knows it
       description: >-
         Every node takes this call, and answers with what the primary has at /api/v1/cluster. A primary that has just
@@ -588,6 +661,7 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
     post:
       tags: [Cluster]
+      operationId: promote
       summary: Promote a node
       description: >-
         The primary hands over to the named member: it takes no appends for a moment, lets that node catch up, and lets it
@@ -631,6 +705,7 @@ paths:
   /api/v1/cluster/nodes:
     post:
       tags: [Cluster]
+      operationId: addNode
       summary: Add a node
       description: >-
         The named node becomes a learner: it is sent the log, and becomes a member by itself once it holds everything that is
@@ -658,6 +733,7 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
     delete:
       tags: [Cluster]
+      operationId: removeNode
       summary: Remove a node
       description: >-
         The named member or learner belongs no more. A primary hands over first. Every node takes this call and passes it on to
@@ -682,6 +758,7 @@ paths:
   /api/v1/trim:
     post:
       tags: [Log]
+      operationId: trim
       summary: Trim the log
       description: >-
         Drops every entry below an offset, on the primary before it answers and on the other nodes soon after. Only what is
@@ -725,6 +802,7 @@ paths:
   /api/v1/backup:
     get:
       tags: [Log]
+      operationId: backUp
       summary: Take a backup
       description: >-
         The committed entries, in the form that "restore" reads: with checksums, and an end without which the file is not whole.
@@ -765,164 +843,6 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
-  /api/v1/internal/replicate:
-    post:
-      tags: [Node to node]
-      summary: Replicate entries
-      description: >-
-        Takes entries in any order and more than once; they become part of the log once no gap is in front of them. The
-        primary itself sends a binary form, application/vnd.replicated-log.batch.
-      security:
-        - clusterSecret: []
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: "#/components/schemas/Replicate" }
-            examples:
-              one:
-                value: { order: 3, message: hello }
-              several:
-                value:
-                  entries:
-                    - { order: 3, message: hello }
-                    - { order: 4, message: world }
-      responses:
-        "200":
-          description: The entries that this node now holds
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/Acknowledgement" }
-        "400": { $ref: "#/components/responses/problem" }
-        "401": { $ref: "#/components/responses/problem" }
-        "408": { $ref: "#/components/responses/problem" }
-        "409": { $ref: "#/components/responses/problem" }
-        "413": { $ref: "#/components/responses/problem" }
-        "415": { $ref: "#/components/responses/problem" }
-        "500": { $ref: "#/components/responses/problem" }
-        "503": { $ref: "#/components/responses/problem" }
-        "507": { $ref: "#/components/responses/problem" }
-
-  /api/v1/internal/promise:
-    post:
-      tags: [Node to node]
-      summary: Promise an epoch
-      description: >-
-        Called by a node that stands for primary. This node forces the promise, takes nothing from a lower epoch
-        afterwards, and answers with its position.
-      security:
-        - clusterSecret: []
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: "#/components/schemas/PromiseRequest" }
-            examples:
-              epoch 2:
-                value: { epoch: 2, candidate: 5b1c0e9e-8a54-4a5e-9d0c-3f1d6f7f0a77, url: "http://primary:8080" }
-      responses:
-        "200":
-          description: The promise is durable; the epoch that this node follows, and the end of its log
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/Position" }
-        "400": { $ref: "#/components/responses/problem" }
-        "401": { $ref: "#/components/responses/problem" }
-        "408": { $ref: "#/components/responses/problem" }
-        "409": { $ref: "#/components/responses/problem" }
-        "413": { $ref: "#/components/responses/problem" }
-        "415": { $ref: "#/components/responses/problem" }
-        "500": { $ref: "#/components/responses/problem" }
-        "503": { $ref: "#/components/responses/problem" }
-
-  /api/v1/internal/question:
-    post:
-      tags: [Node to node]
-      summary: Ask for a promise in advance
-      description: >-
-        Called by a node that hears from no primary, before it stands: would this node promise it an epoch? Nothing is
-        stored.
-      security:
-        - clusterSecret: []
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: "#/components/schemas/Question" }
-            examples:
-              a secondary:
-                value:
-                  candidate: 5b1c0e9e-8a54-4a5e-9d0c-3f1d6f7f0a77
-                  url: "http://node2:8080"
-                  logId: 0f0e0d0c-0b0a-0908-0706-050403020100
-                  matched: 1
-                  end: 4
-      responses:
-        "200":
-          description: This node would promise; how far its own log goes
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/Position" }
-        "400": { $ref: "#/components/responses/problem" }
-        "401": { $ref: "#/components/responses/problem" }
-        "408": { $ref: "#/components/responses/problem" }
-        "409": { $ref: "#/components/responses/problem" }
-        "413": { $ref: "#/components/responses/problem" }
-        "415": { $ref: "#/components/responses/problem" }
-        "500": { $ref: "#/components/responses/problem" }
-        "503": { $ref: "#/components/responses/problem" }
-
-  /api/v1/internal/stand:
-    post:
-      tags: [Node to node]
-      summary: Take over an epoch
-      description: >-
-        Called by the primary that hands its epoch over: this node stands at once. That it leads is seen by its calls.
-      security:
-        - clusterSecret: []
-      requestBody:
-        required: true
-        content:
-          application/json:
-            schema: { $ref: "#/components/schemas/Epoch" }
-            examples:
-              the epoch that is handed over:
-                value: { logId: 0f0e0d0c-0b0a-0908-0706-050403020100, epoch: 2 }
-      responses:
-        "200":
-          description: This node stands
-          content:
-            application/json:
-              schema: { type: object }
-        "400": { $ref: "#/components/responses/problem" }
-        "401": { $ref: "#/components/responses/problem" }
-        "408": { $ref: "#/components/responses/problem" }
-        "409": { $ref: "#/components/responses/problem" }
-        "413": { $ref: "#/components/responses/problem" }
-        "415": { $ref: "#/components/responses/problem" }
-        "500": { $ref: "#/components/responses/problem" }
-        "503": { $ref: "#/components/responses/problem" }
-
-  /api/v1/internal/read-index:
-    post:
-      tags: [Node to node]
-      summary: Ask what a linearizable read has to show
-      description: >-
-        Called by a node that has a linearizable read to answer: the primary says what is committed, once a majority has
-        followed its epoch in calls that were begun after this one.
-      security:
-        - clusterSecret: []
-      responses:
-        "200":
-          description: What was committed when the question came in
-          content:
-            application/json:
-              schema: { $ref: "#/components/schemas/ReadIndex" }
-        "401": { $ref: "#/components/responses/problem" }
-        "429": { $ref: "#/components/responses/problem" }
-        "500": { $ref: "#/components/responses/problem" }
-        "503": { $ref: "#/components/responses/problem" }
-
 components:
 
   securitySchemes:
@@ -932,24 +852,20 @@ components:
       bearerFormat: JWT
       description: >-
         Required where CLIENT_AUTHENTICATION=jwt, with one of the roles log-reader, log-writer and log-admin
-    clusterSecret:
-      type: http
-      scheme: bearer
-      description: Required where replicatedlog.cluster-secret is configured
 
   parameters:
     w:
       name: w
       in: query
-      description: "With application/x-ndjson: how many nodes must hold the messages; a number, majority or all"
-      schema: { type: string, default: majority }
+      description: "How many nodes must hold the messages: a number, majority (the default) or all. An append in JSON has it in its body"
+      schema: { type: string }
       example: majority
     timeoutMs:
       name: timeoutMs
       in: query
       description: >-
-        With application/x-ndjson: how long to wait for w nodes, in milliseconds; by default, and at most, as long
-        as the node allows
+        How long to wait for w nodes, in milliseconds; by default, and at most, as long as the node allows. An append in
+        JSON has it in its body
       schema: { type: integer, minimum: 0 }
       example: 3000
     redirect:
@@ -999,12 +915,13 @@ components:
       in: query
       description: The most messages to return; by default all
       schema: { type: integer, format: int64, minimum: 1 }
+    # Generators cannot send a parameter that is a number or a word.
     entriesFrom:
       name: from
       in: query
       description: "The first offset, by default the start of the log; end: entries from now on"
-      schema: { type: string }
-      example: "17"
+      schema: { type: integer, format: int64, minimum: 0, x-words: [end] }
+      example: 17
     entriesLimit:
       name: limit
       in: query
@@ -1025,6 +942,21 @@ components:
         How long to wait for an entry at or after from, in milliseconds; a minute at most, unless configured otherwise
       schema: { type: integer, minimum: 0, default: 0 }
       example: 30000
+    since:
+      name: since
+      in: query
+      description: Only entries that were appended at or after this time (RFC 3339)
+      schema: { type: string, format: date-time }
+    until:
+      name: until
+      in: query
+      description: Only entries that were appended before this time (RFC 3339); not for events, and not with waitMs
+      schema: { type: string, format: date-time }
+    as:
+      name: as
+      in: query
+      description: "json: a message that is a JSON object or array comes as data instead of message"
+      schema: { type: string, enum: [json] }
     Last-Event-ID:
       name: Last-Event-ID
       in: header
@@ -1047,8 +979,8 @@ components:
       name: from
       in: query
       description: "The first offset, by default that of the first entry that is not trimmed; last: only the newest entry, or events from it on; end: entries from now on"
-      schema: { type: string }
-      example: "17"
+      schema: { type: integer, format: int64, minimum: 0, x-words: [end, last] }
+      example: 17
     streamLevel:
       name: level
       in: query
@@ -1204,10 +1136,9 @@ components:
           oneOf:
             - { type: integer, format: int32, minimum: 1 }
             - { type: string, enum: [majority, all] }
-          default: majority
           description: >-
             The write concern: how many nodes, the primary included, must hold the messages before this is answered; 1
-            to the number of members, "majority" or "all"
+            to the number of members, "majority" (the default) or "all"
           examples: [2, majority, all]
         timeoutMs:
           type: integer
@@ -1253,6 +1184,17 @@ components:
           type: boolean
           description: false if time ran out before w nodes held the messages; absent otherwise
 
+    Ingested:
+      type: object
+      description: The members of the answer to an append. A body without events has only count
+      required: [count]
+      properties:
+        offset: { type: integer, format: int64, description: The offset of the first event, examples: [17] }
+        timestamp: { type: integer, format: int64 }
+        count: { type: integer, format: int32, description: The number of events, examples: [1] }
+        w: { type: integer, format: int32 }
+        acks: { type: integer, format: int32 }
+
     Messages:
       type: object
       required: [messages]
@@ -1267,7 +1209,8 @@ components:
 
     Entry:
       type: object
-      required: [offset, epoch, timestamp, message]
+      required: [offset, epoch, timestamp]
+      x-required-by-default: [message]
       properties:
         offset:
           type: integer
@@ -1285,7 +1228,10 @@ components:
           examples: [1767225600000]
         message:
           type: string
+          description: Always present, unless the entry has data
           examples: [hello]
+        data:
+          description: With as=json, the message if it is a JSON object or array
         stream:
           type: string
           description: The name of the stream that the entry belongs to; absent if it has none
@@ -1712,235 +1658,6 @@ components:
         failure:
           type: string
           description: What has failed, and what to do; absent while the storage works
-
-    Replicate:
-      type: object
-      description: One entry, or several as entries
-      properties:
-        order:
-          type: integer
-          format: int64
-          minimum: 0
-          description: The offset of the entry; may be called offset, too
-          examples: [3]
-        timestamp:
-          type: integer
-          format: int64
-          minimum: 0
-        message:
-          type: string
-          examples: [hello]
-        entries:
-          type: array
-          items:
-            type: object
-            required: [order, message]
-            properties:
-              order: { type: integer, format: int64, minimum: 0 }
-              timestamp: { type: integer, format: int64, minimum: 0 }
-              message: { type: string }
-        logId:
-          type: string
-          format: uuid
-          description: With epoch, the epoch of the sender; by default the epoch that this node follows
-        epoch:
-          type: integer
-          format: int64
-          minimum: 1
-
-    Acknowledgement:
-      type: object
-      required: [node, end]
-      properties:
-        node:
-          type: string
-          format: uuid
-          description: The id of this node
-        end:
-          type: integer
-          format: int64
-          description: This node holds everything below this offset
-          examples: [4]
-        refill:
-          type: integer
-          format: int64
-          description: >-
-            The number of its refill while this node may lack something that it has acknowledged: it counts for nothing
-            until a majority has confirmed the number; absent otherwise
-        members:
-          type: string
-          description: The version of the list of members that this node has stored; absent if the batch carried none
-          examples: ["1795816973241.2"]
-        offersToLead:
-          type: boolean
-          description: True while this node cannot call the primary, but can call a majority; absent otherwise
-        recordVersion:
-          type: integer
-          format: int32
-          description: The highest version of records that this node agrees to; absent for 1
-
-    Question:
-      type: object
-      required: [candidate, url, matched, end]
-      properties:
-        candidate:
-          type: string
-          format: uuid
-          description: The id of the node that asks
-        url:
-          type: string
-          format: uri
-          description: The URL of that node
-        logId:
-          type: string
-          format: uuid
-          description: The log that it holds or follows; absent if it knows of none
-        matched:
-          type: integer
-          format: int64
-          description: The last epoch that its log has matched up to where the epoch began; 0 for none
-          examples: [1]
-        end:
-          type: integer
-          format: int64
-          description: The end of its log
-          examples: [4]
-        members: { $ref: "#/components/schemas/Members" }
-
-    Epoch:
-      type: object
-      required: [logId, epoch]
-      properties:
-        logId:
-          type: string
-          format: uuid
-          description: The log
-        epoch:
-          type: integer
-          format: int64
-          minimum: 1
-          description: The epoch
-          examples: [2]
-
-    ReadIndex:
-      type: object
-      required: [logId, epoch, committed]
-      properties:
-        logId:
-          type: string
-          format: uuid
-          description: The log
-        epoch:
-          type: integer
-          format: int64
-          minimum: 1
-          description: The epoch
-          examples: [2]
-        committed:
-          type: integer
-          format: int64
-          minimum: 0
-          description: Everything below this offset was committed when the question came in
-          examples: [18]
-
-    PromiseRequest:
-      type: object
-      required: [epoch, candidate, url]
-      properties:
-        epoch:
-          type: integer
-          format: int64
-          minimum: 1
-          description: The epoch to promise
-          examples: [2]
-        candidate:
-          type: string
-          format: uuid
-          description: The id of the node that is to epoch in it
-        url:
-          type: string
-          format: uri
-          description: The URL of that node
-        logId:
-          type: string
-          format: uuid
-          description: The log that it holds or follows; absent if it knows of none
-        members: { $ref: "#/components/schemas/Members" }
-
-    Members:
-      type: string
-      description: >-
-        A list of members, with its version, their URLs and node ids; a plus sign before those of learners. Absent if
-        none is known
-      examples: ["1795816973241.2 http://node1:8080#6f1c… +http://node4:8080"]
-
-    Position:
-      type: object
-      required: [node, promised, matched, end, lastEpoch, committed, complete]
-      properties:
-        node:
-          type: string
-          format: uuid
-          description: The id of this node
-        promised:
-          type: integer
-          format: int64
-          description: The highest epoch that this node has promised or followed; 0 for none
-          examples: [2]
-        logId:
-          type: string
-          format: uuid
-          description: The log that this node follows; absent until a primary has called
-        epoch:
-          type: integer
-          format: int64
-          description: The epoch that this node follows; absent until a primary has called
-        matched:
-          type: integer
-          format: int64
-          description: The last epoch that this node's log has matched up to where the epoch began; 0 for none
-          examples: [1]
-        end:
-          type: integer
-          format: int64
-          description: This node holds everything below this offset
-          examples: [4]
-        lastEpoch:
-          type: integer
-          format: int64
-          description: The epoch of the last entry; 0 without entries
-          examples: [1]
-        committed:
-          type: integer
-          format: int64
-          description: Everything below this offset is committed, as far as this node knows
-          examples: [4]
-        complete:
-          type: boolean
-          description: Whether this node is sure to hold everything that it has ever acknowledged
-        known:
-          type: object
-          description: What the secondaries had acknowledged, as the primary has last told this node; absent until one has called
-          required: [logId, epoch, start, ends]
-          properties:
-            logId:
-              type: string
-              format: uuid
-              description: The log of that primary's epoch
-            epoch:
-              type: integer
-              format: int64
-              description: The epoch of that epoch
-            start:
-              type: integer
-              format: int64
-              description: Where that epoch began
-            ends:
-              type: object
-              description: By node id, the offset below which that node had acknowledged everything
-              additionalProperties:
-                type: integer
-                format: int64
 
     Problem:
       type: object

@@ -191,6 +191,10 @@ $('jump-form').addEventListener('submit', (event) => {
   event.preventDefault();
   tail.jump(Number($('jump').value));
 });
+$('time-form').addEventListener('submit', (event) => {
+  event.preventDefault();
+  tail.jumpToTime(new Date($('time').value));
+});
 $('follow').addEventListener('click', followTheEnd);
 $('level').addEventListener('change', (event) => {
   tail.level = event.target.value;

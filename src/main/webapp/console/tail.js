@@ -1,6 +1,7 @@
 // The list of entries: follows the end, pauses, jumps, and searches loaded entries.
 
 import { follow, json, Refused } from './api.js';
+import { indented, isJson } from './json.js';
 import { element, number, say, time } from './page.js';
 
 const MOST_ROWS = 1000;
@@ -81,6 +82,20 @@ export class Tail {
       this.problem = e instanceof Refused ? e.message : 'No answer';
     }
     this.tell();
+  }
+
+  /** Shows the entries from a time on, and stops following. */
+  async jumpToTime(date) {
+    this.reset(null);
+    const { signal } = this.run;
+    const at = date.toISOString();
+    try {
+      const { next } = await json(`api/v1/entries?since=${at}&until=${at}&limit=1`);
+      if (!signal.aborted) await this.jump(next);
+    } catch (e) {
+      this.problem = e instanceof Refused ? e.message : 'No answer';
+      this.tell();
+    }
   }
 
   /** Removes all entries, and stops following. @param from null if it is not known yet */
@@ -184,7 +199,7 @@ export class Tail {
       row.append(element('span', 'offset', String(entry.offset)), taken);
       if (entry.stream && entry.stream !== this.stream) row.append(this.link(entry.stream));
       row.append(element('span', 'message', entry.message));
-      if (entry.length > SHOWN) row.append(this.rest(entry, row));
+      if (entry.length > SHOWN || isJson(entry.message)) row.append(this.rest(entry, row));
     }
     this.applyFilter(row);
     return row;
@@ -198,18 +213,18 @@ export class Tail {
     return button;
   }
 
-  /** A button that shows all of a long message, or the beginning of it. */
+  /** A button that shows all of a message, indented if it is JSON; or its beginning as it is. */
   rest(entry, row) {
     const button = element('button');
-    const show = (message) => {
-      const isWhole = message.length > SHOWN;
-      row.querySelector('.message').textContent = message;
-      button.textContent = isWhole ? 'Show less' : `Show all ${number.format(entry.length)} characters`;
-      button.onclick = () => (isWhole ? show(entry.message)
-        : json(`api/v1/entries/${entry.offset}`).then((whole) => show(whole.message), (e) => say(button, e.message)));
+    const isLong = entry.length > SHOWN;
+    const show = (message, isWhole) => {
+      row.querySelector('.message').textContent = isWhole ? indented(message) : message;
+      button.textContent = isWhole ? 'Show less' : isLong ? `Show all ${number.format(entry.length)} characters` : 'Format JSON';
+      button.onclick = () => (isWhole || !isLong ? show(entry.message, !isWhole)
+        : json(`api/v1/entries/${entry.offset}`).then((whole) => show(whole.message, true), (e) => say(button, e.message)));
     };
     button.type = 'button';
-    show(entry.message);
+    show(entry.message, false);
     return button;
   }
 

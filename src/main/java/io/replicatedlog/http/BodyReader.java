@@ -100,9 +100,14 @@ public final class BodyReader {
      * @throws BadRequestProblem as for JSON
      */
     public <T> T read(InputStream body, Cost cost, Function<byte[], T> parse) throws IOException {
+        return read(body, maxBytes, cost, parse);
+    }
+
+    /** @param limitBytes of this body */
+    <T> T read(InputStream body, int limitBytes, Cost cost, Function<byte[], T> parse) throws IOException {
         int[] held = {0};
         try {
-            return parse(readAll(body, held), cost, parse);
+            return parse(readAll(body, limitBytes, held), cost, parse);
         } catch (SocketTimeoutException e) {
             throw tooSlow();
         } finally {
@@ -110,8 +115,27 @@ public final class BodyReader {
         }
     }
 
+    /** Heap for what is made of a body, from the same limit. One thread at a time uses it. */
+    public final class Lease {
+        private final int[] held = {0};
+
+        /** @throws BadRequestProblem if that much is not free, or never will be */
+        public void add(long bytes) {
+            if (held[0] + bytes > heapBytes) {
+                throw new BadRequestProblem(
+                        ProblemType.TOO_LARGE, "This body needs more heap than this node reserves for bodies; split it");
+            }
+            hold((int) bytes, 0, held);
+        }
+
+        public void release() {
+            heap.release(held[0]);
+            held[0] = 0;
+        }
+    }
+
     /** @param held counts the bytes of heap that the caller must release */
-    private byte[] readAll(InputStream body, int[] held) throws IOException {
+    private byte[] readAll(InputStream body, int limitBytes, int[] held) throws IOException {
         long startNs = nanoTime.getAsLong();
         List<byte[]> full = new ArrayList<>();
         byte[] buffer = {};
@@ -121,7 +145,7 @@ public final class BodyReader {
             if (filled == buffer.length) {
                 full.add(buffer);
                 int next = Math.min(Math.max(FIRST_BYTES, length), MAX_BUFFER_BYTES);
-                buffer = new byte[hold(Math.min(next, maxBytes + 1 - length), 0, held)];
+                buffer = new byte[hold(Math.min(next, limitBytes + 1 - length), 0, held)];
                 filled = 0;
             }
             int more = body.read(buffer, filled, buffer.length - filled);
@@ -130,9 +154,9 @@ public final class BodyReader {
             }
             filled += more;
             length += more;
-            if (length > maxBytes) {
+            if (length > limitBytes) {
                 throw new BadRequestProblem(
-                        ProblemType.TOO_LARGE, "The limit of a request body is " + maxBytes + " bytes; split it");
+                        ProblemType.TOO_LARGE, "The limit of a request body is " + limitBytes + " bytes; split it");
             }
             requirePace(length, nanoTime.getAsLong() - startNs);
         }

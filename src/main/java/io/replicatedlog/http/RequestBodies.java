@@ -70,6 +70,16 @@ public class RequestBodies {
         return read(() -> clients.read(body, parse));
     }
 
+    /** As {@link #read}, with another limit, for a parser that takes the heap for its results from a {@link #lease}. */
+    public <T> CompletionStage<T> read(InputStream body, int maxBytes, Function<byte[], T> parse) throws IOException {
+        return read(() -> clients.read(body, maxBytes, new BodyReader.Cost(length -> length, all -> all.length), parse));
+    }
+
+    /** An empty share of the heap for clients' bodies. */
+    public BodyReader.Lease lease() {
+        return clients.new Lease();
+    }
+
     /** As {@link #read}, for the JSON of another node. */
     public <T> CompletionStage<T> readCall(InputStream body, Function<byte[], T> parse) throws IOException {
         return read(() -> nodes.read(body, parse));

@@ -23,7 +23,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
      */
     public CompletionStage<Excerpt> read(
             EntrySource source, ReadRequest request, Executor executor, Consumer<CompletableFuture<Void>> whenWaiting) {
-        Found found = find(source, request, offset(source, request.from()), false);
+        Found found = find(source, request, offset(source, request.times().from(log, request.from(), source.end())), false);
         long next = found.page().next();
         if (request.waitMs() == 0
                 || !found.isNothing()
@@ -131,7 +131,8 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
         long end = source.end();
         boolean isAll = request.from() == ReadRequest.NEWEST || source.hasGaps() && request.isPage();
         long left = isAll ? 0 : request.limit() - first.entries().size();
-        long until = source.endAfter(first.next(), left, end);
+        long limit = Math.max(request.from(), request.times().until(log, end));
+        long until = Math.min(limit, source.endAfter(first.next(), left, Math.min(end, limit)));
         long enoughBytes = request.isPage() ? ReadRequest.PAGE_BYTES : Long.MAX_VALUE;
         return new Excerpt(
                 log,

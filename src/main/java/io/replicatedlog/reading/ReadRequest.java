@@ -7,8 +7,9 @@ package io.replicatedlog.reading;
  * @param limit the most entries; 0 asks the whole log for its end alone
  * @param isPage whether the client keeps the answer in memory, so that it must end at {@link #PAGE_BYTES}
  * @param waitMs how long to wait if there is no entry yet
+ * @param times limits the entries further; {@link TimeRange#ALL} with {@link #END} and {@link #NEWEST}
  */
-public record ReadRequest(long from, long limit, boolean isPage, long waitMs) {
+public record ReadRequest(long from, long limit, boolean isPage, long waitMs, TimeRange times) {
 
     /** The first entry that is not trimmed. */
     public static final long START = -1;

@@ -1,5 +1,6 @@
 package io.replicatedlog.reading;
 
+import io.replicatedlog.log.RecordFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,7 +80,7 @@ class LogReadsTest {
             throws IOException {
         Collections.nCopies(12_000, "s").forEach(name -> node.commit(1, name, ""));
 
-        Excerpt excerpt = node.read(source(isStream), new ReadRequest(from, limit, false, 0))
+        Excerpt excerpt = node.read(source(isStream), new ReadRequest(from, limit, false, 0, TimeRange.ALL))
                 .join();
 
         assertThat(offsets(excerpt).size()).isEqualTo(count);
@@ -87,7 +88,7 @@ class LogReadsTest {
     }
 
     private CompletableFuture<Excerpt> poll(boolean isStream, long from) {
-        return node.read(source(isStream), new ReadRequest(from, 10, true, WAIT_MS));
+        return node.read(source(isStream), new ReadRequest(from, 10, true, WAIT_MS, TimeRange.ALL));
     }
 
     private EntrySource source(boolean isStream) {
@@ -98,5 +99,33 @@ class LogReadsTest {
         List<Long> offsets = new ArrayList<>();
         excerpt.read(entry -> offsets.add(entry.offset()));
         return offsets;
+    }
+
+    /** Entry N has the timestamp 100 + 10 * (N / 2), and belongs to the stream if N is even. Entries 0 and 1 are trimmed. */
+    @ParameterizedTest
+    @CsvSource({
+        "false, 0, 999, 2 3 4 5 6 7, 8",
+        "false, 120, 130, 4 5, 6",
+        "false, 111, 131, 4 5 6 7, 8",
+        "false, 120, 120, '', 4",
+        "false, 0, 100, '', 2",
+        "false, 500, 999, '', 8",
+        "true, 120, 999, 4 6, 8",
+        "true, 111, 130, 4, 6"
+    })
+    void shouldReadTheEntriesOfATime(boolean isStream, long sinceMs, long untilMs, String offsets, long next) throws IOException {
+        for (int i = 0; i < 8; i++) {
+            log.append(1, 100 + 10 * (i / 2), RecordFormat.label("", i % 2 == 0 ? "s" : ""), List.of(new byte[1]));
+        }
+        node.commit(1);
+        log.trim(2);
+        List<String> read = new ArrayList<>();
+
+        long after = node.read(source(isStream), new ReadRequest(ReadRequest.START, 100, true, 0, new TimeRange(sinceMs, untilMs)))
+                .join()
+                .read(entry -> read.add(Long.toString(entry.offset())));
+
+        assertThat(String.join(" ", read)).isEqualTo(offsets);
+        assertThat(after).isEqualTo(next);
     }
 }

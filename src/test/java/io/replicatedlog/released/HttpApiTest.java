@@ -1,5 +1,6 @@
 package io.replicatedlog.released;
 
+import io.replicatedlog.system.fixture.ApiDescription;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
@@ -127,7 +128,9 @@ class HttpApiTest {
         if (alternatives.isEmpty()) {
             lines.add(where + ": " + resolved.get("type"));
         }
-        list(resolved, "required").forEach(name -> lines.add(where + "." + name + " is always there"));
+        Stream.of("required", "x-required-by-default")
+                .flatMap(kind -> list(resolved, kind).stream())
+                .forEach(name -> lines.add(where + "." + name + " is always there"));
         member(resolved, "properties").forEach((name, property) -> answered(where + "." + name, property));
         if (resolved.containsKey("items")) {
             answered(where + "[]", resolved.get("items"));
@@ -141,6 +144,7 @@ class HttpApiTest {
         if (resolved.containsKey("type")) {
             lines.add(where + " takes " + resolved.get("type"));
         }
+        list(resolved, "x-words").forEach(word -> lines.add(where + " takes string"));
         list(resolved, "enum").forEach(value -> lines.add(where + " takes " + value));
         if (resolved.containsKey("properties")) {
             lines.add(where + " needs " + new TreeSet<>(list(resolved, "required")));
@@ -178,10 +182,6 @@ class HttpApiTest {
     }
 
     private static Map<String, Object> read() {
-        try (InputStream yaml = HttpApiTest.class.getResourceAsStream("/META-INF/openapi.yaml")) {
-            return new Yaml().load(yaml);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return new Yaml().load(ApiDescription.DOCUMENT.toString());
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.simulation;
 
+import io.replicatedlog.reading.TimeRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.Entry;
@@ -120,7 +121,7 @@ final class SourceClient {
 
     private void read() {
         int limit = 1 + run.random.nextInt(30);
-        ReadRequest request = new ReadRequest(invariants.next(), limit, run.random.nextBoolean(), waitMs());
+        ReadRequest request = new ReadRequest(invariants.next(), limit, run.random.nextBoolean(), waitMs(), TimeRange.ALL);
         Optional<UUID> logId = node.process().primaryLog().logId();
         CompletableFuture.completedFuture(request)
                 .thenCompose(now -> node.process().read(source(), request, node.machine, wait -> {}))

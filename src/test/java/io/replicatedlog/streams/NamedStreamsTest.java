@@ -1,5 +1,6 @@
 package io.replicatedlog.streams;
 
+import io.replicatedlog.reading.TimeRange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,21 +84,21 @@ class NamedStreamsTest {
         committed.raise(3);
         streams.beforeTrim();
         log.trim(1);
-        ReadRequest all = new ReadRequest(ReadRequest.START, 9, true, 0);
+        ReadRequest all = new ReadRequest(ReadRequest.START, 9, true, 0, TimeRange.ALL);
 
         Excerpt half = node.read(streams.named("half"), all).join();
 
         assertThat(half.isTrimmed()).isTrue();
         assertThat(half.first().entries()).extracting(Entry::offset).containsExactly(2L);
         assertThat(node.read(streams.named("whole"), all).join().isTrimmed()).isFalse();
-        assertThatThrownBy(() -> node.read(streams.named("half"), new ReadRequest(0, 9, true, 0)))
+        assertThatThrownBy(() -> node.read(streams.named("half"), new ReadRequest(0, 9, true, 0, TimeRange.ALL)))
                 .isInstanceOf(TrimmedException.class);
     }
 
     @Test
     void shouldWaitForAPrefixOverEntriesOfOtherStreams() {
-        CompletableFuture<Excerpt> read = node.read(streams.withPrefix("order-"), new ReadRequest(0, 9, true, 500));
-        CompletableFuture<Excerpt> quiet = node.read(streams.withPrefix("none"), new ReadRequest(0, 9, true, 500));
+        CompletableFuture<Excerpt> read = node.read(streams.withPrefix("order-"), new ReadRequest(0, 9, true, 500, TimeRange.ALL));
+        CompletableFuture<Excerpt> quiet = node.read(streams.withPrefix("none"), new ReadRequest(0, 9, true, 500, TimeRange.ALL));
 
         node.commit(1, "order", "");
         assertThat(read).isNotDone();
@@ -120,8 +121,8 @@ class NamedStreamsTest {
         EntrySource prefix = reads.streams.withPrefix("a");
         List<Entry> lines = new ArrayList<>();
 
-        Excerpt page = reads.read(prefix, new ReadRequest(0, 2, true, 0)).join();
-        reads.read(prefix, new ReadRequest(0, 2, false, 0)).join().read(lines::add);
+        Excerpt page = reads.read(prefix, new ReadRequest(0, 2, true, 0, TimeRange.ALL)).join();
+        reads.read(prefix, new ReadRequest(0, 2, false, 0, TimeRange.ALL)).join().read(lines::add);
 
         assertThat(page.first().entries()).isEmpty();
         assertThat(page.until()).isBetween(1L, large.end() - 4);

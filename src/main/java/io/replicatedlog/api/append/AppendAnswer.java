@@ -23,7 +23,7 @@ public record AppendAnswer(long offset, long timestamp, Integer count, int w, in
     }
 
     /** Serializes to JSON without binding, which takes a tenth of the time of an append. */
-    ShortBody toBody() {
+    public ShortBody toBody() {
         StringBuilder json = new StringBuilder(96)
                 .append("{\"offset\":")
                 .append(offset)

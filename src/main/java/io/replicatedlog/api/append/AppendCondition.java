@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
 
     /** Printable ASCII. The header's draft requires quotes; most clients omit them. */
-    private static final Pattern KEY = Pattern.compile("\"([ !#-\\[\\]-~]+)\"|([!#-~]+)");
+    private static final Pattern KEY = Pattern.compile("\"((?:[ !#-\\[\\]-~]|\\\\[\"\\\\]){1,200}+)\"|([!#-~]+)");
 
     /**
      * An entity tag (RFC 9110, section 8.8.3). Weak tags are accepted: proxies weaken the tag of a response that they
@@ -94,7 +94,7 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
     private static String key(List<String> values) {
         Matcher header = KEY.matcher(values.get(0).strip());
         if (values.size() == 1 && header.matches()) {
-            String key = header.group(1) != null ? header.group(1) : header.group(2);
+            String key = header.group(1) != null ? header.group(1).replaceAll("\\\\(.)", "$1") : header.group(2);
             if (key.length() <= Append.MAX_KEY_LENGTH) {
                 return key;
             }
@@ -103,6 +103,11 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
                 ProblemType.INVALID_CONDITION,
                 "Send one Idempotency-Key of 1 to " + Append.MAX_KEY_LENGTH
                         + " printable ASCII characters, such as a random UUID; in quotes if it has spaces");
+    }
+
+    /** A key in quotes, for a header or for JSON. */
+    static String quoted(String key) {
+        return '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     }
 
     private static OptionalLong since(List<String> values, boolean hasKey) {

@@ -57,10 +57,8 @@ record AppendParameters(
             if (condition.expectedEnds().size() > 1 || condition.expectedEnds().contains(-1L)) {
                 return Optional.empty();
             }
-            if (!condition.key().isEmpty()) { // has no quotation mark
-                json.append(",\"key\":\"")
-                        .append(condition.key().replace("\\", "\\\\"))
-                        .append('"');
+            if (!condition.key().isEmpty()) {
+                json.append(",\"key\":").append(AppendCondition.quoted(condition.key()));
             }
             condition.since().ifPresent(since -> json.append(",\"since\":").append(since));
             condition

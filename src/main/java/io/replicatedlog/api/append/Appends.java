@@ -1,5 +1,9 @@
 package io.replicatedlog.api.append;
 
+import jakarta.ws.rs.core.HttpHeaders;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.List;
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.Forwarder;
@@ -28,7 +32,7 @@ import java.util.function.UnaryOperator;
 
 /** Appends the messages of a request if this node is the primary, or forwards the request to it. Thread-safe. */
 @ApplicationScoped
-class Appends {
+public class Appends {
 
     @Inject
     private NodeConfig config;
@@ -77,6 +81,31 @@ class Appends {
             Response response = failure == null ? answer : ProblemMapper.answer(failure);
             return isForwarded ? response : meters.answered(response); // counted by the node that the client called
         });
+    }
+
+    /**
+     * Makes an append for a request of another form.
+     *
+     * @param json the body of the append
+     * @param authorization the header's values, for the primary
+     */
+    public CompletionStage<Response> append(byte[] json, String key, List<String> authorization, Client client) {
+        Optional<Members> members = node.primaryLog().members();
+        if (members.isEmpty()) {
+            return secondary.forward(json, key, authorization, client);
+        }
+        return append(
+                new JsonFormat().decode(json, name -> null, config, members.get().list().size()),
+                new AppendCondition(key, OptionalLong.empty(), Set.of()),
+                Optional.empty(),
+                Tracing.current(),
+                client);
+    }
+
+    /** The Idempotency-Key of a request; empty if it has none. */
+    public static String key(HttpHeaders headers) {
+        List<String> values = headers.getRequestHeader(AppendParameters.IDEMPOTENCY_KEY);
+        return AppendCondition.parse(values == null ? List.of() : values, List.of(), List.of()).key();
     }
 
     private CompletionStage<Response> append(

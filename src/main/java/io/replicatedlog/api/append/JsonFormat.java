@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
 @Consumes(MediaType.APPLICATION_JSON)
 final class JsonFormat implements BodyFormat {
 
-    /** The members with messages, of which an object has one. */
-    private static final Set<String> FORMS = Set.of("message", "messages", "entries");
+    /** An object has one of these members, or "message". */
+    private static final Set<String> LISTS = Set.of("messages", "entries");
 
     private static final String MEMBERS =
             "the body has \"message\", \"messages\" or \"entries\", and optionally \"stream\", \"expect\", \"w\" and \"timeoutMs\"";
@@ -64,13 +64,17 @@ final class JsonFormat implements BodyFormat {
         List<String> forms = new ArrayList<>(request.size() == 0 ? List.of() : List.of("messages"));
         MessageFields fields = new MessageFields(request.maxMessageBytes(), MEMBERS);
         JsonBody.parse(body, (name, value, parser) -> {
-            if (FORMS.contains(name)) {
+            Event first = LISTS.contains(name) ? firstElement(name, value, parser) : value;
+            if (first == Event.END_ARRAY) {
+                return; // generated clients send an empty list for each one that is not set
+            }
+            if (LISTS.contains(name) || "message".equals(name)) {
                 forms.add(name);
                 request.clearMessages(); // a second form is refused as such, not as too many messages
             }
             switch (name) {
-                case "messages" -> readMessages(value, parser, request);
-                case "entries" -> readEntries(value, parser, request);
+                case "messages" -> readMessages(first, parser, request);
+                case "entries" -> readEntries(first, parser, request);
                 case "expect" -> readExpected(value, parser, request);
                 case "timeoutMs" -> request.timeoutMs(JsonBody.number(value, parser, Integer.MAX_VALUE));
                 case "w" ->
@@ -89,7 +93,7 @@ final class JsonFormat implements BodyFormat {
             throw new BadRequestProblem(
                     ProblemType.INVALID_MESSAGE,
                     forms.isEmpty()
-                            ? "The body has no \"message\"; send {\"message\":\"hello\"}"
+                            ? "The body has no message; send {\"message\":\"hello\"}"
                             : "The body has more than one of \"message\", \"messages\" and \"entries\"; send one of them");
         }
         if (forms.contains("entries") && !fields.stream().isEmpty()) {
@@ -104,22 +108,26 @@ final class JsonFormat implements BodyFormat {
         return request.build(fields.message() == null);
     }
 
-    private static void readMessages(Event value, JsonParser parser, Builder request) {
-        if (value != Event.START_ARRAY) {
-            throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, "\"messages\" must be an array of JSON strings");
+    /** The first event in a list, which is its end if the list is empty. */
+    private static Event firstElement(String name, Event value, JsonParser parser) {
+        if (value == Event.START_ARRAY) {
+            return parser.next();
         }
-        for (Event next = parser.next(); next != Event.END_ARRAY; next = parser.next()) {
+        throw "entries".equals(name)
+                ? new BadRequestProblem(ProblemType.BAD_REQUEST, NOT_ENTRIES)
+                : new BadRequestProblem(ProblemType.INVALID_MESSAGE, "\"messages\" must be an array of JSON strings");
+    }
+
+    private static void readMessages(Event first, JsonParser parser, Builder request) {
+        for (Event next = first; next != Event.END_ARRAY; next = parser.next()) {
             request.add(JsonBody.utf8(JsonBody.message(next, parser, request.maxMessageBytes())));
         }
     }
 
     /** Reads an array of objects, each with the {@code message} or the {@code messages} of one stream. */
-    private static void readEntries(Event value, JsonParser parser, Builder request) {
-        if (value != Event.START_ARRAY) {
-            throw new BadRequestProblem(ProblemType.BAD_REQUEST, NOT_ENTRIES);
-        }
+    private static void readEntries(Event element, JsonParser parser, Builder request) {
         Set<String> streams = new HashSet<>();
-        for (Event next = parser.next(); next != Event.END_ARRAY; next = parser.next()) {
+        for (Event next = element; next != Event.END_ARRAY; next = parser.next()) {
             if (next != Event.START_OBJECT) {
                 throw new BadRequestProblem(ProblemType.BAD_REQUEST, NOT_ENTRIES);
             }
@@ -127,7 +135,7 @@ final class JsonFormat implements BodyFormat {
             MessageFields entry = new MessageFields(request.maxMessageBytes(), NOT_ENTRIES);
             Set<String> names = JsonBody.readObject(parser, (name, member, rest) -> {
                 switch (name) {
-                    case "messages" -> readMessages(member, rest, request);
+                    case "messages" -> readMessages(firstElement(name, member, rest), rest, request);
                     case "message" -> {
                         entry.read(name, member, rest);
                         request.add(JsonBody.utf8(entry.message()));
@@ -135,7 +143,7 @@ final class JsonFormat implements BodyFormat {
                     default -> entry.read(name, member, rest);
                 }
             });
-            if (request.size() == first || names.contains("message") && names.contains("messages")) {
+            if (request.size() == first || names.contains("message") && request.size() > first + 1) {
                 throw new BadRequestProblem(
                         ProblemType.INVALID_MESSAGE, "Each entry must have either \"message\" or \"messages\"");
             }

@@ -101,6 +101,17 @@ class SecondaryAppends {
                 bytes -> members.flatMap(more -> shared(bytes, more, hasStream, authorization)));
     }
 
+    /** Sends the JSON of an append to the primary. */
+    CompletionStage<Response> forward(byte[] json, String key, List<String> authorization, Client client) {
+        Map<String, List<String>> headers = Map.of(
+                HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON),
+                HttpHeaders.AUTHORIZATION, authorization,
+                AppendParameters.IDEMPOTENCY_KEY, List.of(AppendCondition.quoted(key)));
+        return primary(false).isEmpty()
+                ? noPrimary()
+                : forwarder.append("/api/v1/append", headers, json, shared(json, ",\"key\":" + AppendCondition.quoted(key), false, authorization), client);
+    }
+
     /** Answers any request that appends with the primary's answer. */
     CompletionStage<Response> forward(
             String path, HttpHeaders headers, boolean isForwarded, InputStream body, Client client) throws IOException {

@@ -1,5 +1,10 @@
 package io.replicatedlog.api.read;
 
+import jakarta.ws.rs.core.UriInfo;
+import io.replicatedlog.api.Reads;
+import static io.replicatedlog.api.read.ReadParameters.AS;
+import static io.replicatedlog.api.read.ReadParameters.UNTIL;
+import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Roles;
@@ -59,52 +64,44 @@ public class EntriesResource {
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     public void entries(
-            @QueryParam("from") String from,
-            @QueryParam("limit") String limit,
-            @QueryParam("level") String level,
             @QueryParam("prefix") String prefix,
-            @QueryParam("waitMs") String waitMs,
+            @Context UriInfo uri,
             @Context HttpHeaders headers,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        ReadParameters given = new ReadParameters(from, limit, level, waitMs, security);
-        answers.read(request, suspended, source(level, prefix), ReadFormat.accepted(headers), given);
+        ReadParameters given = ReadParameters.of(uri, security);
+        answers.read(request, suspended, source(given.level(), prefix), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #entries}. */
     @HEAD
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     public void end(
-            @QueryParam("from") String from,
-            @QueryParam("limit") String limit,
-            @QueryParam("level") String level,
             @QueryParam("prefix") String prefix,
-            @QueryParam("waitMs") String waitMs,
+            @Context UriInfo uri,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        ReadParameters given = new ReadParameters(from, limit, level, waitMs, security);
-        answers.read(
-                request,
-                suspended,
-                source(level, prefix),
-                prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE,
-                given);
+        ReadParameters given = ReadParameters.of(uri, security);
+        answers.read(request, suspended, source(given.level(), prefix), prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE, given);
     }
 
     @GET
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
+    @Reads(query = {"from", "level", SINCE, AS})
     public void events(
-            @QueryParam("from") String from,
-            @QueryParam("level") String level,
             @QueryParam("prefix") String prefix,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
+            @Context UriInfo uri,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
-        ReadParameters.refuseLinearizable(level);
-        EntrySource log = source(level, prefix);
-        streams.open(request, log, ReadParameters.firstEvent(log, from, lastEventId, reconnected), security);
+        ReadParameters given = ReadParameters.of(uri, security);
+        given.refuseLinearizable();
+        EntrySource log = source(given.level(), prefix);
+        streams.open(request, log, given.firstEvent(log, lastEventId, reconnected), given);
     }
 
     /** The whole log, or the streams with a prefix. */

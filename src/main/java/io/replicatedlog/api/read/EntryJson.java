@@ -1,38 +1,45 @@
 package io.replicatedlog.api.read;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.replicatedlog.http.JsonText;
 import io.replicatedlog.log.Entry;
-import jakarta.json.Json;
-import jakarta.json.stream.JsonGenerator;
-import jakarta.json.stream.JsonGeneratorFactory;
-import java.io.StringWriter;
-import java.util.Map;
 
-/** Writes entries as JSON, without binding. Stateless. */
+/** Writes entries as JSON, each on one line. Stateless. */
 public final class EntryJson {
 
-    static final JsonGeneratorFactory GENERATORS = Json.createGeneratorFactory(Map.of());
+    /** The size of an entry's JSON beside its message, roughly. */
+    private static final int FRAME_CHARS = 160;
 
     private EntryJson() {}
 
-    /** Writes an entry as one object. */
-    static void write(JsonGenerator json, Entry entry) {
-        json.writeStartObject()
-                .write("offset", entry.offset())
-                .write("epoch", entry.epoch())
-                .write("timestamp", entry.timestamp())
-                .write("message", entry.message());
-        if (!entry.stream().isEmpty()) {
-            json.write("stream", entry.stream());
+    /** @param asJson whether a message that is a JSON object or array becomes the member {@code data} */
+    public static String of(Entry entry, boolean asJson) {
+        String message = entry.message();
+        StringBuilder json = new StringBuilder(FRAME_CHARS + message.length())
+                .append("{\"offset\":")
+                .append(entry.offset())
+                .append(",\"epoch\":")
+                .append(entry.epoch())
+                .append(",\"timestamp\":")
+                .append(entry.timestamp());
+        if (asJson && JsonText.isStructure(message)) {
+            // In valid JSON, line ends are white space.
+            json.append(",\"data\":").append(message.replace('\n', ' ').replace('\r', ' '));
+        } else {
+            quote(message, json.append(",\"message\":"));
         }
-        json.writeEnd();
+        if (!entry.stream().isEmpty()) {
+            quote(entry.stream(), json.append(",\"stream\":"));
+        }
+        return json.append('}').toString();
     }
 
-    /** An entry as one object on one line. */
-    public static String of(Entry entry) {
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = GENERATORS.createGenerator(text)) {
-            write(json, entry);
-        }
-        return text.toString();
+    static CharSequence quoted(String text) {
+        return quote(text, new StringBuilder(text.length() + 2));
+    }
+
+    private static StringBuilder quote(String text, StringBuilder json) {
+        JsonStringEncoder.getInstance().quoteAsString(text, json.append('"'));
+        return json.append('"');
     }
 }

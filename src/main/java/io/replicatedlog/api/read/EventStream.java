@@ -31,6 +31,7 @@ final class EventStream implements Runnable {
     private static final int RETRY_MS = 1_000;
 
     private final Cursor cursor;
+    private final boolean asJson;
     private final Node node;
     private final Clock clock;
     private final long untilMs;
@@ -54,12 +55,14 @@ final class EventStream implements Runnable {
     record Node(BooleanSupplier isStopping, BooleanSupplier hasPrimary) {}
 
     /**
+     * @param asJson as for {@link EntryJson#of(io.replicatedlog.log.Entry, boolean)}
      * @param untilMs the end of the stream, on the clock
      * @param client may block; a failure ends the stream
      * @param whenOver runs once, when the stream ends
      */
     EventStream(
             Cursor cursor,
+            boolean asJson,
             Node node,
             Clock clock,
             long untilMs,
@@ -67,6 +70,7 @@ final class EventStream implements Runnable {
             Executor executor,
             Runnable whenOver) {
         this.cursor = cursor;
+        this.asJson = asJson;
         this.node = node;
         this.clock = clock;
         this.untilMs = untilMs;
@@ -92,7 +96,7 @@ final class EventStream implements Runnable {
     private boolean sendAll() throws IOException {
         while (!node.isStopping().getAsBoolean() && clock.nowMs() < untilMs) {
             StringBuilder events = new StringBuilder();
-            if (cursor.advance(new ReadFormat.Events(events))) {
+            if (cursor.advance(new ReadFormat.Events(events, asJson))) {
                 send(events.toString());
                 continue;
             }

@@ -47,14 +47,15 @@ class EventStreams {
      * @param from as for {@link ReplicatedLogNode#follow}
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
-    void open(HttpServletRequest suspended, EntrySource source, long from, SecurityContext security)
+    void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given)
             throws IOException {
-        long forMs = TokenExpiry.leftMs(security);
+        long forMs = TokenExpiry.leftMs(given.security());
         if (forMs == 0) {
             throw new BadRequestProblem(
                     ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
         }
-        Cursor cursor = node.follow(source, from);
+        boolean asJson = given.asJson();
+        Cursor cursor = node.follow(source, given.times().from(node.storage().log(), from, source.end()));
         AsyncContext request = suspended.getAsyncContext();
         Transfer transfer = Transfer.of(suspended);
         ServletResponse response = request.getResponse();
@@ -67,6 +68,7 @@ class EventStreams {
         response.flushBuffer(); // sends the headers now: the platform ignores the stream's first flush
         threads.writeToReader(new EventStream(
                 cursor,
+ asJson,
                 new EventStream.Node(node.readers()::isClosed, node.leadership()::hasPrimary),
                 Clock.SYSTEM,
                 Clock.SYSTEM.nowMs() + forMs,

@@ -55,6 +55,7 @@ class ReadAnswers {
         if (format != ReadFormat.HEADERS && !source.hasGaps()) {
             LogPages.requireReadable(node.storage().log());
         }
+        boolean asJson = given.asJson();
         Client client = Client.of(request);
         Runnable checkLogId = LogIds.repeatedCheck(request);
         Consumer<CompletableFuture<Void>> watch = wait -> clients.watch(client, wait, () -> wait.complete(null));
@@ -64,7 +65,7 @@ class ReadAnswers {
                 awaitLevel(given.level()),
                 () -> node.read(source, read, threads::writeToReader, watch).thenApply(excerpt -> {
                     checkLogId.run();
-                    return format.response(excerpt);
+                    return format.response(excerpt, asJson);
                 }));
     }
 

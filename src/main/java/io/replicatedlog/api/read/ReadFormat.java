@@ -1,5 +1,8 @@
 package io.replicatedlog.api.read;
 
+import java.io.OutputStreamWriter;
+import java.io.BufferedWriter;
+import java.io.Writer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.http.JsonBody;
@@ -48,8 +51,8 @@ enum ReadFormat {
         return response.header(END, end).tag(Long.toString(end)).build();
     }
 
-    Response response(Excerpt excerpt) {
-        StreamingOutput body = out -> write(excerpt, out);
+    Response response(Excerpt excerpt, boolean asJson) {
+        StreamingOutput body = out -> write(excerpt, asJson, out);
         Response.ResponseBuilder response = this == HEADERS
                 ? Response.ok()
                 : Response.ok(body, this == LINES ? JsonBody.ND_JSON : MediaType.APPLICATION_JSON);
@@ -62,36 +65,34 @@ enum ReadFormat {
         return this == MESSAGES || this == MESSAGES_AND_NEXT ? response.build() : ending(response, excerpt.end());
     }
 
-    private void write(Excerpt excerpt, OutputStream out) throws IOException {
+    private void write(Excerpt excerpt, boolean asJson, OutputStream out) throws IOException {
+        // Not closed, because that would close the container's stream.
+        Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
         if (this == LINES) {
-            excerpt.read(entry -> out.write((EntryJson.of(entry) + '\n').getBytes(UTF_8)));
+            excerpt.read(entry -> text.append(EntryJson.of(entry, asJson)).append('\n'));
+            text.flush();
             return;
         }
-        // The generator is not closed, because that would close the container's stream.
-        JsonGenerator json = EntryJson.GENERATORS.createGenerator(out);
-        json.writeStartObject().writeStartArray(this == PAGE ? "entries" : "messages");
-        long next = excerpt.read(
-                this == PAGE ? entry -> EntryJson.write(json, entry) : entry -> json.write(entry.message()));
-        json.writeEnd();
-        if (this != MESSAGES) {
-            json.write("next", next);
-        }
+        text.write(this == PAGE ? "{\"entries\":[" : "{\"messages\":[");
+        String[] separator = {""};
+        long next = excerpt.read(entry -> {
+            text.append(separator[0]).append(this == PAGE ? EntryJson.of(entry, asJson) : EntryJson.quoted(entry.message()));
+            separator[0] = ",";
+        });
+        text.write(this == MESSAGES ? "]" : "],\"next\":" + next);
         if (this == PAGE) {
-            json.write("start", excerpt.log().start());
             EntrySource source = excerpt.source();
+            text.write(",\"start\":" + excerpt.log().start());
             if (!source.isOneStream()) {
-                json.write("end", source.hasGaps() ? source.end() : excerpt.end());
+                text.write(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
             }
-            json.write("committed", excerpt.committed());
-            if (excerpt.isTrimmed()) {
-                json.write("trimmed", true);
-            }
+            text.write(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
         }
-        json.writeEnd().flush();
+        text.append('}').flush();
     }
 
     /** Adds server-sent events to a text. The id of each one is the offset before the client's next entry. */
-    record Events(StringBuilder text) implements Cursor.Events {
+    record Events(StringBuilder text, boolean asJson) implements Cursor.Events {
 
         /**
          * A text without an entry, which shows that the connection works. Its event gives the client an id to resume
@@ -107,7 +108,7 @@ enum ReadFormat {
 
         @Override
         public void entry(Entry entry) {
-            text.append(event("entry", entry.offset(), EntryJson.of(entry)));
+            text.append(event("entry", entry.offset(), EntryJson.of(entry, asJson)));
         }
 
         @Override

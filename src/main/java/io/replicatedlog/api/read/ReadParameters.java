@@ -1,5 +1,10 @@
 package io.replicatedlog.api.read;
 
+import io.replicatedlog.reading.TimeRange;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.function.UnaryOperator;
+import jakarta.ws.rs.core.UriInfo;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
@@ -9,11 +14,68 @@ import io.replicatedlog.reading.ReadRequest;
 import jakarta.ws.rs.core.SecurityContext;
 
 /** The parameters of a read of any source, as the client sent them; {@code null} for one that is absent. */
-record ReadParameters(String from, String limit, String level, String waitMs, SecurityContext security) {
+record ReadParameters(
+        String from, String limit, String level, String waitMs, String since, String until, String as, SecurityContext security) {
+
+    static final String SINCE = "since";
+    static final String UNTIL = "until";
+    static final String AS = "as";
 
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
+    private static final long NANOS_PER_MS = 1_000_000;
+
     static final int PAGE_ENTRIES = 1_000;
+
+    /** Reads those of the query. */
+    static ReadParameters of(UriInfo uri, SecurityContext security) {
+        UnaryOperator<String> query = uri.getQueryParameters()::getFirst;
+        return new ReadParameters(
+                query.apply("from"),
+                query.apply("limit"),
+                query.apply("level"),
+                query.apply("waitMs"),
+                query.apply(SINCE),
+                query.apply(UNTIL),
+                query.apply(AS),
+                security);
+    }
+
+    /** The same parameters, starting at the end unless they say otherwise. */
+    ReadParameters fromEnd() {
+        return from == null && since == null ? new ReadParameters("end", limit, level, waitMs, null, until, as, security) : this;
+    }
+
+    /** Returns whether messages that are JSON are answered as JSON. */
+    boolean asJson() {
+        if (as != null && !"json".equals(as)) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"as\" must be \"json\", or absent");
+        }
+        return as != null;
+    }
+
+    TimeRange times() {
+        if (since != null && ("end".equals(from) || "last".equals(from)) || until != null && ("last".equals(from) || waitMs != null)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "A time cannot be combined with from=end or from=last, and \"until\" not with \"waitMs\"");
+        }
+        return new TimeRange(time(SINCE, since, Long.MIN_VALUE), time(UNTIL, until, Long.MAX_VALUE));
+    }
+
+    private static long time(String name, String value, long otherwise) {
+        try {
+            // A plus sign that was not encoded arrives as a space.
+            return value == null
+                    ? otherwise
+                    : OffsetDateTime.parse(value.replaceFirst("^(.{10}) ", "$1T").replace(' ', '+'))
+                            .plusNanos(NANOS_PER_MS - 1)
+                            .toInstant()
+                            .toEpochMilli();
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "\"" + name + "\" must be a time with a zone (RFC 3339), such as 2026-12-24T18:00:00Z");
+        }
+    }
 
     /** Validates the parameters. The wait ends with the client's token at the latest. */
     ReadRequest request(EntrySource source, ReadFormat format, long maxWaitMs) {
@@ -26,7 +88,7 @@ record ReadParameters(String from, String limit, String level, String waitMs, Se
                 first,
                 format == ReadFormat.HEADERS ? 0 : most,
                 isPage,
-                patience == 0 ? 0 : Math.min(patience, TokenExpiry.leftMs(security)));
+                patience == 0 ? 0 : Math.min(patience, TokenExpiry.leftMs(security)), times());
     }
 
     /**
@@ -35,7 +97,7 @@ record ReadParameters(String from, String limit, String level, String waitMs, Se
      *
      * @param parameter counts without the header, which replacements of EventSource cannot send
      */
-    static long firstEvent(EntrySource source, String from, String header, String parameter) {
+    long firstEvent(EntrySource source, String header, String parameter) {
         String id = header == null ? parameter : header;
         if (id == null) {
             return from(source, from);
@@ -53,7 +115,7 @@ record ReadParameters(String from, String limit, String level, String waitMs, Se
     }
 
     /** Refuses a level that event streams do not have. */
-    static void refuseLinearizable(String level) {
+    void refuseLinearizable() {
         if (Query.isLinearizable(level)) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST,

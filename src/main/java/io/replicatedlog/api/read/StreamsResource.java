@@ -1,5 +1,10 @@
 package io.replicatedlog.api.read;
 
+import jakarta.ws.rs.core.UriInfo;
+import io.replicatedlog.api.Reads;
+import static io.replicatedlog.api.read.ReadParameters.AS;
+import static io.replicatedlog.api.read.ReadParameters.UNTIL;
+import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.ReplicatedLogNode;
@@ -90,48 +95,45 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     public void read(
             @PathParam("name") String name,
-            @QueryParam("from") String from,
-            @QueryParam("limit") String limit,
-            @QueryParam("level") String level,
-            @QueryParam("waitMs") String waitMs,
+            @Context UriInfo uri,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        ReadParameters given = new ReadParameters(from, limit, level, waitMs, security);
-        answers.read(request, suspended, stream(name, level), ReadFormat.accepted(headers), given);
+        ReadParameters given = ReadParameters.of(uri, security);
+        answers.read(request, suspended, stream(name, given.level()), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #read}. */
     @HEAD
     @Path("/{name}")
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     public void end(
             @PathParam("name") String name,
-            @QueryParam("from") String from,
-            @QueryParam("limit") String limit,
-            @QueryParam("level") String level,
-            @QueryParam("waitMs") String waitMs,
+            @Context UriInfo uri,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        ReadParameters given = new ReadParameters(from == null ? "end" : from, limit, level, waitMs, security);
-        answers.read(request, suspended, stream(name, level), ReadFormat.PAGE, given);
+        ReadParameters given = ReadParameters.of(uri, security).fromEnd();
+        answers.read(request, suspended, stream(name, given.level()), ReadFormat.PAGE, given);
     }
 
     @GET
     @Path("/{name}")
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
+    @Reads(query = {"from", "level", SINCE, AS})
     public void follow(
             @PathParam("name") String name,
-            @QueryParam("from") String from,
-            @QueryParam("level") String level,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
+            @Context UriInfo uri,
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
-        EntrySource stream = stream(name, level);
-        ReadParameters.refuseLinearizable(level);
-        events.open(request, stream, ReadParameters.firstEvent(stream, from, lastEventId, reconnected), security);
+        ReadParameters given = ReadParameters.of(uri, security);
+        EntrySource stream = stream(name, given.level());
+        given.refuseLinearizable();
+        events.open(request, stream, given.firstEvent(stream, lastEventId, reconnected), given);
     }
 
     private EntrySource stream(String name, String level) {

@@ -187,7 +187,7 @@ class AppendRequestTest {
 
     @Test
     void shouldAcceptTheLinesThatAnotherLogReturned() {
-        String entry = EntryJson.of(new Entry(17, 3, 1_000, "", "copied"));
+        String entry = EntryJson.of(new Entry(17, 3, 1_000, "", "copied"), false);
 
         assertThat(texts(lines(entry, null, null))).containsExactly("copied");
     }
@@ -407,5 +407,16 @@ class AppendRequestTest {
 
     private static AppendRequest parse(String body) {
         return json(utf8(body), CONFIG, NODES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'message':'a','messages':[],'entries':[],'expect':{}}",
+                "{'messages':['a'],'entries':[]}",
+                "{'messages':[],'entries':[{'message':'a','messages':[]}]}"
+            })
+    void shouldIgnoreTheEmptyListsOfGeneratedClients(String body) {
+        assertThat(texts(parse(body.replace('\'', '"')))).containsExactly("a");
     }
 }

@@ -142,7 +142,7 @@ class EventStreamTest {
     private void openUntil(long first, Clock clock, long untilMs, OutputStream out) {
         Cursor cursor = node.reads.follow(node.wholeLog, first);
         EventStream.Node state = new EventStream.Node(readers::isClosed, () -> isLed);
-        new EventStream(cursor, state, clock, untilMs, out, Runnable::run, ends::incrementAndGet).run();
+        new EventStream(cursor, false, state, clock, untilMs, out, Runnable::run, ends::incrementAndGet).run();
     }
 
     private void append(String... messages) {

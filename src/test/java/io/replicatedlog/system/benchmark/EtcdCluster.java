@@ -103,7 +103,7 @@ final class EtcdCluster implements AutoCloseable {
                 seconds,
                 "/v3/kv/txn",
                 "{\"compare\":[{\"key\":\"%08d\",\"target\":\"CREATE\",\"create_revision\":0}],\"success\":[{\"request_put\":"
-                        + PUT.replace("eA==", "%08d") + "}]}",
+                        + PUT.replaceFirst("eA==", "%08d") + "}]}",
                 100_000_000);
     }
 

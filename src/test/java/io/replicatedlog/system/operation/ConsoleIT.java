@@ -1,5 +1,10 @@
 package io.replicatedlog.system.operation;
 
+import org.openqa.selenium.JavascriptExecutor;
+import java.time.temporal.ChronoUnit;
+import java.time.ZoneId;
+import java.time.LocalDateTime;
+import java.time.Instant;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -415,6 +420,29 @@ class ConsoleIT {
 
         find("#entries li:last-child .stream").sendKeys(Keys.ENTER);
         awaitOffsets(first, third);
+    }
+
+    @Test
+    void shouldFormatJsonAsTextAndJumpToATime() {
+        appendTo("timed", "earlier");
+        Instant second = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        await().until(() -> Instant.now().isAfter(second));
+        long offset = appendTo("timed", "{\"id\":12345678901234567890,\"who\":[\"<b>Zo\\u00eb</b>\"],\"none\":{}}");
+
+        ((JavascriptExecutor) browser).executeScript(
+                "arguments[0].value = arguments[1]", find("#time"), LocalDateTime.ofInstant(second, ZoneId.systemDefault()).toString());
+        find("#time-form button").click();
+        awaitOffsets(offset);
+        find("#entries li button:not(.stream)").click();
+
+        assertThat(find("#entries .message").getDomProperty("textContent")).isEqualTo("""
+                {
+                  "id": 12345678901234567890,
+                  "who": [
+                    "<b>Zoë</b>"
+                  ],
+                  "none": {}
+                }""");
     }
 
     /** @return the offset */

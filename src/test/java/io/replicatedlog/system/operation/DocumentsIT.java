@@ -1,5 +1,7 @@
 package io.replicatedlog.system.operation;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -28,7 +30,6 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(SharedCluster.class)
 class DocumentsIT {
 
-    private static final int RECIPES = 13;
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
     @TempDir
@@ -48,17 +49,18 @@ class DocumentsIT {
         cluster.awaitAllCaughtUp();
     }
 
-    @Test
-    void shouldGiveTheDocumentedAnswersOfTheApi() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"docs/api.md, 15", "docs/collect-events.md, 1"})
+    void shouldGiveTheDocumentedAnswersOfTheApi(Path page, int count) throws Exception {
         List<String> urls = cluster.nodes().stream().map(LibertyNode::url).toList();
-        List<Recipe> recipes = Recipe.of(Path.of("docs/api.md"));
+        List<Recipe> recipes = Recipe.of(page);
         for (Recipe recipe : recipes) {
             cluster.awaitAllCaughtUp();
             ProcessBuilder bash = new ProcessBuilder().directory(elsewhere.toFile());
             bash.environment().putAll(Map.of("LOG", urls.get(0), "READ", urls.get(1)));
             recipe.cook(bash);
         }
-        assertThat(recipes).hasSize(RECIPES);
+        assertThat(recipes).hasSize(count);
     }
 
     @Test

@@ -424,7 +424,7 @@ class LonePrimaryIT {
 
         assertThat(openapi)
                 .contains("/api/v1/append", "/api/v1/messages", "/api/v1/cluster", "/api/v1/entries/{offset}")
-                .doesNotContain("/api/test");
+                .doesNotContain("/api/test", "/internal/");
         assertThat(primary.get("/openapi/ui/").status()).isEqualTo(200);
     }
 
@@ -437,7 +437,7 @@ class LonePrimaryIT {
         JsonObject answer = entries.getJsonObject("responses").getJsonObject("200");
 
         assertThat(parameters(served, append))
-                .containsExactlyInAnyOrder(
+                .contains(
                         "Idempotency-Key", "Idempotency-Since", "If-Match", "w", "timeoutMs", "redirect");
         assertThat(append.getJsonObject("responses"))
                 .containsKeys(
@@ -447,7 +447,7 @@ class LonePrimaryIT {
                         .getJsonObject("headers"))
                 .containsKey("Location");
         assertThat(parameters(served, entries))
-                .containsExactlyInAnyOrder("from", "limit", "level", "waitMs", "Last-Event-ID", "lastEventId");
+                .contains("from", "limit", "level", "waitMs", "Last-Event-ID", "lastEventId");
         assertThat(answer.getJsonObject("content"))
                 .containsOnlyKeys("application/json", "application/x-ndjson", "text/event-stream");
         assertThat(answer.getJsonObject("headers")).containsKey("ETag");

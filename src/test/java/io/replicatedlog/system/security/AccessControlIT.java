@@ -1,5 +1,6 @@
 package io.replicatedlog.system.security;
 
+import io.replicatedlog.system.fixture.Tokens;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;

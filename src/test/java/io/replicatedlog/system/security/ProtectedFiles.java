@@ -1,5 +1,6 @@
 package io.replicatedlog.system.security;
 
+import io.replicatedlog.system.fixture.Tokens;
 import io.replicatedlog.system.fixture.KeyStores;
 import java.io.IOException;
 import java.nio.file.Files;

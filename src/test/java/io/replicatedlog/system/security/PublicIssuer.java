@@ -1,5 +1,6 @@
 package io.replicatedlog.system.security;
 
+import io.replicatedlog.system.fixture.Tokens;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpsConfigurator;

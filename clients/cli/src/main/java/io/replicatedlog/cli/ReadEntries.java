@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import java.time.OffsetDateTime;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
@@ -40,6 +41,12 @@ final class ReadEntries implements Callable<Integer> {
             description = "An offset, a bookmark, start or end. Default: start.")
     String from = "start";
 
+    @Option(names = "--since", paramLabel = "TIME", description = "Start at a time, such as 2026-12-24T18:00:00Z.")
+    OffsetDateTime since;
+
+    @Option(names = "--until", paramLabel = "TIME", description = "End before a time.")
+    OffsetDateTime until;
+
     @Option(
             names = {"-f", "--follow"},
             description = "Wait for new entries, and never end.")
@@ -47,6 +54,9 @@ final class ReadEntries implements Callable<Integer> {
 
     @Option(names = "--json", description = "Write each entry as a JSON object, with its offset, time and stream.")
     boolean isJson;
+
+    @Option(names = "--as-json", description = "As --json, but a message that is JSON becomes the member data.")
+    boolean hasData;
 
     @Option(
             names = "--level",
@@ -66,6 +76,9 @@ final class ReadEntries implements Callable<Integer> {
         if (level == Level.LOCAL) {
             throw connection.misuse("--level must be linearizable or committed");
         }
+        if (since != null && !"start".equals(from) || until != null && isFollowing) {
+            throw connection.misuse("--since cannot be combined with --from, nor --until with --follow");
+        }
         try (LogClient log = connection.client().build();
                 Lines out = shell.lines()) {
             Feed feed;
@@ -76,6 +89,7 @@ final class ReadEntries implements Callable<Integer> {
             } catch (IllegalArgumentException e) {
                 throw connection.misuse(e.getMessage());
             }
+            first = since == null ? first : find(feed, since);
             if (isFollowing) {
                 end(feed, Level.COMMITTED); // a follower would try a wrong URL for ever
                 follow(feed, first, out);
@@ -90,15 +104,20 @@ final class ReadEntries implements Callable<Integer> {
         return feed.readEnd(level).toCompletableFuture().join().next();
     }
 
+    private Bookmark find(Feed feed, OffsetDateTime time) {
+        return feed.find(time.toInstant(), level).toCompletableFuture().join();
+    }
+
     /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
     private void read(Feed feed, Bookmark first, Lines out) {
-        FeedPage page = feed.read(first, FIRST_PAGE_ENTRIES, level)
+        Bookmark last = until == null ? new Bookmark("", Long.MAX_VALUE) : find(feed, until);
+        FeedPage page = feed.read(first, last, FIRST_PAGE_ENTRIES, level)
                 .toCompletableFuture()
                 .join();
         long end = page.committed();
         while (page.next().offset() < end) {
             CompletableFuture<FeedPage> next =
-                    feed.read(page.next(), limitAfter(page), level).toCompletableFuture();
+                    feed.read(page.next(), last, limitAfter(page), level).toCompletableFuture();
             page.entries().forEach(entry -> write(entry, out));
             page = next.join();
         }
@@ -139,15 +158,21 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     private void write(FeedEvent.Entry entry, Lines out) {
-        out.write(isJson ? json(entry) : entry.message());
+        if (hasData && entry.data().isPresent()) {
+            // The sender's characters stay. In valid JSON, line ends are white space.
+            String head = json(entry, false);
+            out.write(head.substring(0, head.length() - 1) + ",\"data\":" + entry.message().replace('\n', ' ').replace('\r', ' ') + '}');
+        } else {
+            out.write(isJson || hasData ? json(entry, true) : entry.message());
+        }
     }
 
-    private static String json(FeedEvent.Entry entry) {
+    private static String json(FeedEvent.Entry entry, boolean hasMessage) {
         return JsonLine.of(json -> {
-            json.write("offset", entry.offset())
-                    .write("epoch", entry.epoch())
-                    .write("timestamp", entry.timestamp())
-                    .write("message", entry.message());
+            json.write("offset", entry.offset()).write("epoch", entry.epoch()).write("timestamp", entry.timestamp());
+            if (hasMessage) {
+                json.write("message", entry.message());
+            }
             if (!entry.stream().isEmpty()) {
                 json.write("stream", entry.stream());
             }

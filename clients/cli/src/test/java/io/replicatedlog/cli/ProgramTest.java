@@ -63,6 +63,9 @@ class ProgramTest {
                 "read a b",
                 "read --from x",
                 "read a/b",
+                "read --since yesterday",
+                "read --since 2026-12-24T18:00:00Z --from 1",
+                "read --until 2026-12-24T18:00:00Z --follow",
                 "append a*",
                 "append -w most",
                 "members",
@@ -391,4 +394,5 @@ class ProgramTest {
         int status = Program.run(new Shell(in, out, err, environment, any -> isTerminal), arguments);
         return new Result(status, out.toString(UTF_8), err.toString(UTF_8));
     }
+
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,10 +59,36 @@ public class Feed {
     }
 
     /**
+     * Reads a page that ends at a second bookmark at the latest. The page {@linkplain FeedPage#hasMore has no more} once it
+     * has reached that bookmark.
+     *
+     * @see #read(Bookmark, int, Level)
+     */
+    public CompletionStage<FeedPage> read(Bookmark from, Bookmark until, int limit, Level level) {
+        Bookmark first = from.logId().isEmpty() ? new Bookmark(until.logId(), from.offset()) : from;
+        return reader.stage(page(first, limit, level).thenApply(page -> page.before(Math.max(from.offset(), until.offset()))));
+    }
+
+    /**
+     * Finds the place of a time in the log: before the first entry with this or a later timestamp. To read what happened
+     * between two times, pass their bookmarks to {@link #read(Bookmark, Bookmark, int, Level)}.
+     *
+     * @param level as for {@link #read(Bookmark, int, Level)}
+     * @return the committed end if no entry is that new. If all entries are, a bookmark that reads like {@link Bookmark#START}
+     */
+    public CompletionStage<Bookmark> find(Instant time, Level level) {
+        String query = "since=" + time + "&until=" + time + "&limit=1&level=" + committed(level);
+        return reader.stage(reader.fetch(NodeRequest.read(Selection.WHOLE_LOG.path() + query, ""), reply -> {
+            FeedPage page = ReplyJson.feedPage(reply, reply.logId(), false);
+            return page.next().offset() > page.start() ? page.next() : new Bookmark(reply.logId(), Bookmark.START.offset());
+        }));
+    }
+
+    /**
      * Reads a page without entries at the end of the log. The page has the id of the log, its start and its committed
      * end. A follower from {@link FeedPage#next} receives only newer entries.
      *
-     * @param level as for {@link #read}
+     * @param level as for {@link #read(Bookmark, int, Level)}
      */
     public CompletionStage<FeedPage> readEnd(Level level) {
         return reader.stage(page("end", "", 1, level));
@@ -122,15 +149,19 @@ public class Feed {
 
     /** @param from the value of the parameter; empty for the first entry that the log still has */
     private CompletableFuture<FeedPage> page(String from, String logId, int limit, Level level) {
-        if (level == Level.LOCAL) {
-            throw new IllegalArgumentException("A feed has only committed entries: use COMMITTED or LINEARIZABLE");
-        }
-        String query = (from.isEmpty() ? "" : "from=" + from + "&") + "limit=" + limit + "&level=" + level.parameter();
+        String query = (from.isEmpty() ? "" : "from=" + from + "&") + "limit=" + limit + "&level=" + committed(level);
         return reader.fetch(NodeRequest.read(selection.path() + query, logId), reply -> {
             // A node reports lost entries only for one stream, and only if it is new enough to name its log.
             boolean isLossUnreported =
                     from.isEmpty() && (!selection.isStream() || reply.logId().isEmpty());
             return ReplyJson.feedPage(reply, reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported);
         });
+    }
+
+    private static String committed(Level level) {
+        if (level == Level.LOCAL) {
+            throw new IllegalArgumentException("A feed has only committed entries: use COMMITTED or LINEARIZABLE");
+        }
+        return level.parameter();
     }
 }

@@ -1,5 +1,8 @@
 package io.replicatedlog.client;
 
+import java.util.Optional;
+import jakarta.json.JsonStructure;
+
 /** An event that a follower of a {@link Feed} receives. */
 public sealed interface FeedEvent {
 
@@ -19,6 +22,11 @@ public sealed interface FeedEvent {
         @Override
         public Bookmark bookmark() {
             return new Bookmark(logId, offset + 1);
+        }
+
+        /** Parses the message. Empty unless it is one JSON object or array. */
+        public Optional<JsonStructure> data() {
+            return ReplyJson.structure(message);
         }
     }
 

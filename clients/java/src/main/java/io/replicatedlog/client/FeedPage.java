@@ -10,12 +10,23 @@ import java.util.List;
  *     {@linkplain AppendOptions#expectedEnd(Bookmark) expected end} of an append that depends on what was read
  * @param trimmed true if the read began at {@link Bookmark#START}, and the feed has lost its first entries or may have
  * @param start the first offset of the log
- * @param committed the committed end of the log
+ * @param committed the committed end of the log, or the bookmark that limits the read
  */
 public record FeedPage(List<FeedEvent.Entry> entries, Bookmark next, boolean trimmed, long start, long committed) {
 
     /** Returns whether the page ends before the committed end of the log, so that the next page may have entries. */
     public boolean hasMore() {
         return next.offset() < committed;
+    }
+
+    /** The part of this page below an offset. */
+    FeedPage before(long offset) {
+        long end = Math.max(offset, 0);
+        return new FeedPage(
+                entries.stream().filter(entry -> entry.offset() < end).toList(),
+                new Bookmark(next.logId(), Math.min(next.offset(), end)),
+                trimmed,
+                start,
+                Math.min(committed, end));
     }
 }

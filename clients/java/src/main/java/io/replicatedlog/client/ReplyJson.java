@@ -1,5 +1,10 @@
 package io.replicatedlog.client;
 
+import java.util.function.Supplier;
+import java.util.Optional;
+import jakarta.json.stream.JsonParserFactory;
+import jakarta.json.stream.JsonParser;
+import jakarta.json.JsonStructure;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
@@ -18,6 +23,8 @@ final class ReplyJson {
     /** The parser factory of the provider; {@code null} before the first use. */
     private static volatile JsonReaderFactory readers;
 
+    private static volatile JsonParserFactory parsers;
+
     private ReplyJson() {}
 
     /**
@@ -27,7 +34,7 @@ final class ReplyJson {
      */
     static void requireProvider() {
         try {
-            readers = find();
+            readers = find(ReplyJson::newReaders);
         } catch (JsonException | NoClassDefFoundError e) {
             throw new IllegalStateException(
                     "No provider of JSON Processing found: add org.eclipse.parsson:parsson to the class path, or use a"
@@ -40,24 +47,48 @@ final class ReplyJson {
      * Creates the factory with the class loader of the client. This class loader usually finds a provider, and does not
      * depend on the calling thread. If it finds none, the context class loader of the thread is used.
      */
-    private static JsonReaderFactory find() {
+    private static <T> T find(Supplier<T> factory) {
         Thread thread = Thread.currentThread();
         ClassLoader known = thread.getContextClassLoader();
         thread.setContextClassLoader(ReplyJson.class.getClassLoader());
         try {
-            return Json.createReaderFactory(Map.of());
+            return factory.get();
         } catch (JsonException e) {
             thread.setContextClassLoader(known);
-            return Json.createReaderFactory(Map.of());
+            return factory.get();
         } finally {
             thread.setContextClassLoader(known);
+        }
+    }
+
+    private static JsonReaderFactory newReaders() {
+        return Json.createReaderFactory(Map.of());
+    }
+
+    /** Empty unless the text is one object or array, within the limits of the provider. */
+    static Optional<JsonStructure> structure(String text) {
+        String start = text.stripLeading();
+        if (!start.startsWith("{") && !start.startsWith("[")) {
+            return Optional.empty();
+        }
+        JsonParserFactory found = parsers;
+        if (found == null) {
+            found = find(() -> Json.createParserFactory(Map.of()));
+            parsers = found;
+        }
+        try (JsonParser parser = found.createParser(new StringReader(text))) {
+            parser.next();
+            JsonStructure value = (JsonStructure) parser.getValue();
+            return parser.hasNext() ? Optional.empty() : Optional.of(value);
+        } catch (RuntimeException e) { // providers report their limits with exceptions of any type
+            return Optional.empty();
         }
     }
 
     private static JsonReaderFactory readers() {
         JsonReaderFactory found = readers;
         if (found == null) {
-            found = find();
+            found = find(ReplyJson::newReaders);
             readers = found;
         }
         return found;
