@@ -123,7 +123,8 @@ public final class BodyReader {
         public void add(long bytes) {
             if (held[0] + bytes > heapBytes) {
                 throw new BadRequestProblem(
-                        ProblemType.TOO_LARGE, "This body needs more heap than this node reserves for bodies; split it");
+                        ProblemType.TOO_LARGE,
+                        "This body needs more heap than this node reserves for bodies; split it");
             }
             hold((int) bytes, 0, held);
         }

@@ -37,7 +37,9 @@ public final class JsonText {
         }
         try (JsonParser parser = PARSERS.createParser(text)) {
             JsonToken first = parser.nextToken();
-            return first != null && first.isStructStart() && parser.skipChildren().nextToken() == null;
+            return first != null
+                    && first.isStructStart()
+                    && parser.skipChildren().nextToken() == null;
         } catch (IOException e) {
             return false;
         }

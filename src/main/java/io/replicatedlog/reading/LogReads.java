@@ -23,7 +23,8 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
      */
     public CompletionStage<Excerpt> read(
             EntrySource source, ReadRequest request, Executor executor, Consumer<CompletableFuture<Void>> whenWaiting) {
-        Found found = find(source, request, offset(source, request.times().from(log, request.from(), source.end())), false);
+        Found found =
+                find(source, request, offset(source, request.times().from(log, request.from(), source.end())), false);
         long next = found.page().next();
         if (request.waitMs() == 0
                 || !found.isNothing()

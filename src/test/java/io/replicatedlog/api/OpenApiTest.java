@@ -1,7 +1,5 @@
 package io.replicatedlog.api;
 
-import io.replicatedlog.api.ingest.IngestResource;
-import io.replicatedlog.api.ingest.IngestRefusals;
 import static io.replicatedlog.http.Requests.MAX_MESSAGE_BYTES;
 import static io.replicatedlog.http.Requests.utf8;
 import static java.util.Map.entry;
@@ -14,6 +12,8 @@ import io.replicatedlog.api.Operations.Operation;
 import io.replicatedlog.api.admin.ClusterDocuments;
 import io.replicatedlog.api.admin.MemberNodes;
 import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.ingest.IngestRefusals;
+import io.replicatedlog.api.ingest.IngestResource;
 import io.replicatedlog.api.peer.ReplicateRequest;
 import io.replicatedlog.api.read.EntriesResource;
 import io.replicatedlog.api.read.StreamsResource;
@@ -152,11 +152,12 @@ class OpenApiTest {
                 .collect(toCollection(TreeSet::new));
 
         assertThat(problems)
-                .isEqualTo(
-                        operation.problems().stream()
-                                .map(ProblemType::status)
-                                .map(status -> operation.resource() == IngestResource.class ? IngestRefusals.forSenders(status) : status)
-                                .collect(toCollection(TreeSet::new)));
+                .isEqualTo(operation.problems().stream()
+                        .map(ProblemType::status)
+                        .map(status -> operation.resource() == IngestResource.class
+                                ? IngestRefusals.forSenders(status)
+                                : status)
+                        .collect(toCollection(TreeSet::new)));
         assertThat(responses).containsKey("200");
     }
 

@@ -1,11 +1,11 @@
 package io.replicatedlog.reading;
 
-import io.replicatedlog.log.RecordFormat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.RecordFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -113,7 +113,8 @@ class LogReadsTest {
         "true, 120, 999, 4 6, 8",
         "true, 111, 130, 4, 6"
     })
-    void shouldReadTheEntriesOfATime(boolean isStream, long sinceMs, long untilMs, String offsets, long next) throws IOException {
+    void shouldReadTheEntriesOfATime(boolean isStream, long sinceMs, long untilMs, String offsets, long next)
+            throws IOException {
         for (int i = 0; i < 8; i++) {
             log.append(1, 100 + 10 * (i / 2), RecordFormat.label("", i % 2 == 0 ? "s" : ""), List.of(new byte[1]));
         }
@@ -121,7 +122,9 @@ class LogReadsTest {
         log.trim(2);
         List<String> read = new ArrayList<>();
 
-        long after = node.read(source(isStream), new ReadRequest(ReadRequest.START, 100, true, 0, new TimeRange(sinceMs, untilMs)))
+        long after = node.read(
+                        source(isStream),
+                        new ReadRequest(ReadRequest.START, 100, true, 0, new TimeRange(sinceMs, untilMs)))
                 .join()
                 .read(entry -> read.add(Long.toString(entry.offset())));
 

@@ -1,15 +1,13 @@
 package io.replicatedlog.released;
 
-import io.replicatedlog.system.fixture.ApiDescription;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.replicatedlog.api.Signatures;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.system.fixture.ApiDescription;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Path;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;

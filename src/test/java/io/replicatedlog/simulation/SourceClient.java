@@ -1,6 +1,5 @@
 package io.replicatedlog.simulation;
 
-import io.replicatedlog.reading.TimeRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.Entry;
@@ -11,6 +10,7 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.TimeRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -121,7 +121,8 @@ final class SourceClient {
 
     private void read() {
         int limit = 1 + run.random.nextInt(30);
-        ReadRequest request = new ReadRequest(invariants.next(), limit, run.random.nextBoolean(), waitMs(), TimeRange.ALL);
+        ReadRequest request =
+                new ReadRequest(invariants.next(), limit, run.random.nextBoolean(), waitMs(), TimeRange.ALL);
         Optional<UUID> logId = node.process().primaryLog().logId();
         CompletableFuture.completedFuture(request)
                 .thenCompose(now -> node.process().read(source(), request, node.machine, wait -> {}))

@@ -1,6 +1,5 @@
 package io.replicatedlog.streams;
 
-import io.replicatedlog.reading.TimeRange;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +13,7 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.SampleReads;
+import io.replicatedlog.reading.TimeRange;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,8 +97,10 @@ class NamedStreamsTest {
 
     @Test
     void shouldWaitForAPrefixOverEntriesOfOtherStreams() {
-        CompletableFuture<Excerpt> read = node.read(streams.withPrefix("order-"), new ReadRequest(0, 9, true, 500, TimeRange.ALL));
-        CompletableFuture<Excerpt> quiet = node.read(streams.withPrefix("none"), new ReadRequest(0, 9, true, 500, TimeRange.ALL));
+        CompletableFuture<Excerpt> read =
+                node.read(streams.withPrefix("order-"), new ReadRequest(0, 9, true, 500, TimeRange.ALL));
+        CompletableFuture<Excerpt> quiet =
+                node.read(streams.withPrefix("none"), new ReadRequest(0, 9, true, 500, TimeRange.ALL));
 
         node.commit(1, "order", "");
         assertThat(read).isNotDone();
@@ -121,8 +123,11 @@ class NamedStreamsTest {
         EntrySource prefix = reads.streams.withPrefix("a");
         List<Entry> lines = new ArrayList<>();
 
-        Excerpt page = reads.read(prefix, new ReadRequest(0, 2, true, 0, TimeRange.ALL)).join();
-        reads.read(prefix, new ReadRequest(0, 2, false, 0, TimeRange.ALL)).join().read(lines::add);
+        Excerpt page = reads.read(prefix, new ReadRequest(0, 2, true, 0, TimeRange.ALL))
+                .join();
+        reads.read(prefix, new ReadRequest(0, 2, false, 0, TimeRange.ALL))
+                .join()
+                .read(lines::add);
 
         assertThat(page.first().entries()).isEmpty();
         assertThat(page.until()).isBetween(1L, large.end() - 4);

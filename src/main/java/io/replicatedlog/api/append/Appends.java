@@ -1,9 +1,5 @@
 package io.replicatedlog.api.append;
 
-import jakarta.ws.rs.core.HttpHeaders;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.List;
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.Forwarder;
@@ -19,12 +15,16 @@ import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -95,7 +95,8 @@ public class Appends {
             return secondary.forward(json, key, authorization, client);
         }
         return append(
-                new JsonFormat().decode(json, name -> null, config, members.get().list().size()),
+                new JsonFormat()
+                        .decode(json, name -> null, config, members.get().list().size()),
                 new AppendCondition(key, OptionalLong.empty(), Set.of()),
                 Optional.empty(),
                 Tracing.current(),
@@ -105,7 +106,8 @@ public class Appends {
     /** The Idempotency-Key of a request; empty if it has none. */
     public static String key(HttpHeaders headers) {
         List<String> values = headers.getRequestHeader(AppendParameters.IDEMPOTENCY_KEY);
-        return AppendCondition.parse(values == null ? List.of() : values, List.of(), List.of()).key();
+        return AppendCondition.parse(values == null ? List.of() : values, List.of(), List.of())
+                .key();
     }
 
     private CompletionStage<Response> append(

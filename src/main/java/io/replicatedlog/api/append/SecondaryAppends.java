@@ -109,7 +109,12 @@ class SecondaryAppends {
                 AppendParameters.IDEMPOTENCY_KEY, List.of(AppendCondition.quoted(key)));
         return primary(false).isEmpty()
                 ? noPrimary()
-                : forwarder.append("/api/v1/append", headers, json, shared(json, ",\"key\":" + AppendCondition.quoted(key), false, authorization), client);
+                : forwarder.append(
+                        "/api/v1/append",
+                        headers,
+                        json,
+                        shared(json, ",\"key\":" + AppendCondition.quoted(key), false, authorization),
+                        client);
     }
 
     /** Answers any request that appends with the primary's answer. */

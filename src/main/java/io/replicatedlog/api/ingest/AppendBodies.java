@@ -87,7 +87,8 @@ final class AppendBodies implements JsonEvents.Sink {
         for (int i = from; i < until; i++) {
             byte next = text[i];
             if (next >= 0 && next < ' ') {
-                System.arraycopy(("\\u00" + HexFormat.of().toHexDigits(next)).getBytes(US_ASCII), 0, into, at, ESCAPE_BYTES);
+                System.arraycopy(
+                        ("\\u00" + HexFormat.of().toHexDigits(next)).getBytes(US_ASCII), 0, into, at, ESCAPE_BYTES);
                 at += ESCAPE_BYTES;
                 continue;
             }

@@ -48,8 +48,8 @@ record CloudEvent(Map<String, String> attributes) {
 
     /** The server reads a header as Latin-1; its bytes and percent signs encode UTF-8. */
     private static String decode(String value) {
-        String bytes = ESCAPE.matcher(value)
-                .replaceAll(escape -> "\\" + (char) HexFormat.fromHexDigits(escape.group(1)));
+        String bytes =
+                ESCAPE.matcher(value).replaceAll(escape -> "\\" + (char) HexFormat.fromHexDigits(escape.group(1)));
         return new String(BodyText.utf8(bytes.getBytes(ISO_8859_1), null, any -> {}), UTF_8);
     }
 

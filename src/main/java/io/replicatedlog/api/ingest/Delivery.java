@@ -37,8 +37,8 @@ final class Delivery {
     private static final long PAUSE_MS = 100;
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
 
-    private static final Set<String> OF_A_FAIL_OVER = Set.of(
-            ProblemType.READ_ONLY.uri(), ProblemType.PRIMARY_UNKNOWN.uri(), ProblemType.OUTCOME_UNKNOWN.uri());
+    private static final Set<String> OF_A_FAIL_OVER =
+            Set.of(ProblemType.READ_ONLY.uri(), ProblemType.PRIMARY_UNKNOWN.uri(), ProblemType.OUTCOME_UNKNOWN.uri());
 
     private final List<byte[]> bodies;
     private final BiFunction<byte[], Integer, CompletionStage<Response>> append;
@@ -71,7 +71,8 @@ final class Delivery {
     /** @return one answer for all appends */
     CompletionStage<Response> start() {
         if (bodies.isEmpty()) {
-            answer.complete(Response.ok("{\"count\":0}", MediaType.APPLICATION_JSON_TYPE).build());
+            answer.complete(Response.ok("{\"count\":0}", MediaType.APPLICATION_JSON_TYPE)
+                    .build());
         } else {
             send();
         }
@@ -98,7 +99,8 @@ final class Delivery {
         isInDoubt |= isLate || "unknown".equals(json.getString("appended", ""));
         failedMs = Math.min(failedMs, clock.nowMs());
         boolean mayPass = OF_A_FAIL_OVER.contains(json.getString("type", ""))
-                || ProblemType.STOPPING.uri().equals(json.getString("type", "")) && response.getEntity() instanceof ShortBody;
+                || ProblemType.STOPPING.uri().equals(json.getString("type", ""))
+                        && response.getEntity() instanceof ShortBody;
         if (mayPass && clock.nowMs() - failedMs < PATIENCE_MS) {
             scheduler.after(PAUSE_MS, this::send);
         } else if (done > 0 || isInDoubt) {

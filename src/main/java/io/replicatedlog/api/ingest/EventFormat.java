@@ -90,10 +90,12 @@ record EventFormat(MediaType type, boolean splitsLines, Optional<CloudEvent> clo
             return event.structured("data", new String(json, UTF_8).strip().getBytes(UTF_8));
         }
         if (type != null && isText()) {
-            String quoted = Json.createValue(new String(text(body, heap), UTF_8)).toString();
+            String quoted =
+                    Json.createValue(new String(text(body, heap), UTF_8)).toString();
             return event.structured("data", quoted.getBytes(UTF_8));
         }
-        return event.structured("data_base64", ('"' + Base64.getEncoder().encodeToString(body) + '"').getBytes(US_ASCII));
+        return event.structured(
+                "data_base64", ('"' + Base64.getEncoder().encodeToString(body) + '"').getBytes(US_ASCII));
     }
 
     /** A carriage return alone ends a line only in a text without line feeds. */

@@ -8,14 +8,12 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
-import jakarta.ws.rs.NameBinding;
+import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.ext.Provider;
-import java.lang.annotation.Retention;
-import java.lang.annotation.RetentionPolicy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
@@ -28,22 +26,16 @@ import org.eclipse.microprofile.metrics.Tag;
  * senders repeat a 400, 413 or 415 without end; others drop their events after a 429 or 507. Thread-safe.
  */
 @Provider
-@IngestRefusals.Shown
 @ApplicationScoped
 public class IngestRefusals implements ContainerResponseFilter {
 
     private static final Logger LOG = Logger.getLogger(IngestRefusals.class.getName());
 
-    private static final Metadata REFUSED =
-            described("replicatedlog.ingest.refused", "Requests with events that were refused, by the type of the problem");
+    private static final Metadata REFUSED = described(
+            "replicatedlog.ingest.refused", "Requests with events that were refused, by the type of the problem");
 
     private static final long LOG_PERIOD_MS = 60_000;
     private static final int MAX_LOGGED_CHARS = 500;
-
-    /** Marks the resource method for events. */
-    @NameBinding
-    @Retention(RetentionPolicy.RUNTIME)
-    public @interface Shown {}
 
     @Inject
     private MetricRegistry registry;
@@ -53,14 +45,20 @@ public class IngestRefusals implements ContainerResponseFilter {
 
     @Override
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
-        if (response.getStatus() < 400) {
+        // Not bound to the resource: the platform refuses a malformed Content-Type before it has chosen one.
+        if (response.getStatus() < 400
+                || !HttpMethod.POST.equals(request.getMethod())
+                || !request.getUriInfo().getPath().startsWith(IngestResource.PATH + "/")) {
             return;
         }
         int status = forSenders(response.getStatus());
         JsonObject problem = Delivery.json(response.getEntity());
         if (status != response.getStatus()) {
             response.setStatus(status);
-            response.setEntity(Json.createObjectBuilder(problem).add("status", status).build().toString());
+            response.setEntity(Json.createObjectBuilder(problem)
+                    .add("status", status)
+                    .build()
+                    .toString());
             if (status == 503) {
                 response.getHeaders().putSingle(HttpHeaders.RETRY_AFTER, 1);
             }
@@ -69,7 +67,8 @@ public class IngestRefusals implements ContainerResponseFilter {
         registry.counter(REFUSED, new Tag("problem", type)).inc();
         Long period = Clock.SYSTEM.nowMs() / LOG_PERIOD_MS;
         if (!period.equals(logged.put(type, period))) {
-            String what = (request.getUriInfo().getPath() + " with " + status + " " + type + ": " + problem.getString("detail", ""))
+            String what = (request.getUriInfo().getPath() + " with " + status + " " + type + ": "
+                            + problem.getString("detail", ""))
                     .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
             LOG.warning("Refused events for " + what.substring(0, Math.min(what.length(), MAX_LOGGED_CHARS))
                     + " (logged once a minute; replicatedlog_ingest_refused_total counts all)");
@@ -80,7 +79,7 @@ public class IngestRefusals implements ContainerResponseFilter {
     public static int forSenders(int status) {
         return switch (status) {
             case 401, 403 -> status;
-            case 400, 413, 415, 422 -> 422;
+            case 400, 404, 413, 415, 422 -> 422;
             default -> 503;
         };
     }

@@ -1,10 +1,5 @@
 package io.replicatedlog.api.ingest;
 
-import io.replicatedlog.http.JsonBody;
-import java.security.NoSuchAlgorithmException;
-import java.util.Base64;
-import java.security.MessageDigest;
-import java.util.concurrent.CompletableFuture;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.api.ProblemMapper;
@@ -14,6 +9,7 @@ import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.api.append.Appends;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.BodyReader;
+import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
@@ -37,20 +33,25 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** {@code POST /api/v1/ingest/STREAM}: stores the events of a body that is all data. The whole body is checked first. */
-@Path("/v1/ingest")
+@Path(IngestResource.PATH)
 @ApplicationScoped
 @RolesAllowed({Roles.WRITER, Roles.ADMIN})
 public class IngestResource {
+
+    static final String PATH = "/v1/ingest";
 
     private static final int MAX_BYTES = 16 << 20;
 
@@ -87,7 +88,6 @@ public class IngestResource {
     @POST
     @Path("/{name}")
     @Consumes({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.TEXT_PLAIN, MediaType.WILDCARD})
-    @IngestRefusals.Shown
     @Reads(query = "timeout", headers = KEY) // Kubernetes replaces the query with its own timeout
     public CompletionStage<Response> ingest(
             @PathParam("name") String name,
@@ -122,7 +122,10 @@ public class IngestResource {
                     return new Delivery(
                                     decoded.appends(),
                                     (json, part) -> appends.append(
-                                            json, part == 0 ? first : digest(first + '\0' + part), authorization, client),
+                                            json,
+                                            part == 0 ? first : digest(first + '\0' + part),
+                                            authorization,
+                                            client),
                                     threads,
                                     Clock.SYSTEM)
                             .start();
@@ -131,7 +134,8 @@ public class IngestResource {
                 .exceptionally(ProblemMapper::answer);
     }
 
-    private CompletionStage<Decoded> decode(InputStream body, EventFormat format, String members, BodyReader.Lease heap) {
+    private CompletionStage<Decoded> decode(
+            InputStream body, EventFormat format, String members, BodyReader.Lease heap) {
         heap.add(REQUEST_BYTES);
         try {
             return bodies.read(body, MAX_BYTES, bytes -> {
@@ -158,7 +162,8 @@ public class IngestResource {
 
     /** Never made from the body alone: equal log lines are different events. */
     private static String key(String stream, Optional<String> senderId) {
-        return senderId.map(id -> digest(stream + '\0' + id)).orElseGet(() -> UUID.randomUUID().toString());
+        return senderId.map(id -> digest(stream + '\0' + id))
+                .orElseGet(() -> UUID.randomUUID().toString());
     }
 
     private static String digest(String text) {

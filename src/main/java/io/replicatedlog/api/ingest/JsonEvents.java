@@ -65,8 +65,12 @@ final class JsonEvents {
 
     /** @throws BadRequestProblem unless the text is one JSON value */
     static void requireOneValue(byte[] text) {
-        if (!read(text, 0, text.length, events -> events.parser.nextToken() != null
-                && events.parser.skipChildren().nextToken() == null)) {
+        if (!read(
+                text,
+                0,
+                text.length,
+                events -> events.parser.nextToken() != null
+                        && events.parser.skipChildren().nextToken() == null)) {
             throw new BadRequestProblem(ProblemType.BAD_REQUEST, "The data of a CloudEvent must be one JSON value");
         }
     }
@@ -105,7 +109,8 @@ final class JsonEvents {
         String cause = "Invalid JSON";
         if (e instanceof StreamConstraintsException) {
             cause = "The JSON is nested deeper than " + JsonText.MAX_DEPTH + " levels, or has a very long name,";
-        } else if (e instanceof JsonEOFException || String.valueOf(e.getOriginalMessage()).contains("end-of-input")) {
+        } else if (e instanceof JsonEOFException
+                || String.valueOf(e.getOriginalMessage()).contains("end-of-input")) {
             cause = "The JSON is cut off";
         }
         return new BadRequestProblem(

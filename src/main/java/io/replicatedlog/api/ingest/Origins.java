@@ -24,7 +24,8 @@ final class Origins {
                         .anyMatch(one -> "*".equals(one) || one.equalsIgnoreCase(origin));
         if (!isAllowed) {
             throw new BadRequestProblem(
-                    ProblemType.FORBIDDEN, "Pages of this Origin may not store events; CORS_ALLOWED_ORIGINS lists those that may");
+                    ProblemType.FORBIDDEN,
+                    "Pages of this Origin may not store events; CORS_ALLOWED_ORIGINS lists those that may");
         }
     }
 }

@@ -1,12 +1,12 @@
 package io.replicatedlog.api.read;
 
-import jakarta.ws.rs.core.UriInfo;
-import io.replicatedlog.api.Reads;
 import static io.replicatedlog.api.read.ReadParameters.AS;
-import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
+import static io.replicatedlog.api.read.ReadParameters.UNTIL;
+
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.LogIds;
+import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
@@ -37,6 +37,7 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.SecurityContext;
+import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 
 /** {@code GET /api/v1/entries}: pages, streams of lines, event streams, and single entries. */
@@ -84,7 +85,12 @@ public class EntriesResource {
             @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri, security);
-        answers.read(request, suspended, source(given.level(), prefix), prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE, given);
+        answers.read(
+                request,
+                suspended,
+                source(given.level(), prefix),
+                prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE,
+                given);
     }
 
     @GET

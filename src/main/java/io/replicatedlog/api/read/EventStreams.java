@@ -18,7 +18,6 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.core.SecurityContext;
 import java.io.IOException;
 import java.util.logging.Logger;
 
@@ -47,8 +46,7 @@ class EventStreams {
      * @param from as for {@link ReplicatedLogNode#follow}
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
-    void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given)
-            throws IOException {
+    void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given) throws IOException {
         long forMs = TokenExpiry.leftMs(given.security());
         if (forMs == 0) {
             throw new BadRequestProblem(
@@ -68,7 +66,7 @@ class EventStreams {
         response.flushBuffer(); // sends the headers now: the platform ignores the stream's first flush
         threads.writeToReader(new EventStream(
                 cursor,
- asJson,
+                asJson,
                 new EventStream.Node(node.readers()::isClosed, node.leadership()::hasPrimary),
                 Clock.SYSTEM,
                 Clock.SYSTEM.nowMs() + forMs,

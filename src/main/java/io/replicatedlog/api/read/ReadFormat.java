@@ -1,8 +1,5 @@
 package io.replicatedlog.api.read;
 
-import java.io.OutputStreamWriter;
-import java.io.BufferedWriter;
-import java.io.Writer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.http.JsonBody;
@@ -10,13 +7,15 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
-import jakarta.json.stream.JsonGenerator;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
+import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 
 /** Writes what any source answers: as a response in one of these formats, or as {@link Events}. */
 enum ReadFormat {
@@ -76,7 +75,8 @@ enum ReadFormat {
         text.write(this == PAGE ? "{\"entries\":[" : "{\"messages\":[");
         String[] separator = {""};
         long next = excerpt.read(entry -> {
-            text.append(separator[0]).append(this == PAGE ? EntryJson.of(entry, asJson) : EntryJson.quoted(entry.message()));
+            text.append(separator[0])
+                    .append(this == PAGE ? EntryJson.of(entry, asJson) : EntryJson.quoted(entry.message()));
             separator[0] = ",";
         });
         text.write(this == MESSAGES ? "]" : "],\"next\":" + next);

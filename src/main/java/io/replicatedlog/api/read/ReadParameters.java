@@ -1,21 +1,28 @@
 package io.replicatedlog.api.read;
 
-import io.replicatedlog.reading.TimeRange;
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
-import java.util.function.UnaryOperator;
-import jakarta.ws.rs.core.UriInfo;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.TimeRange;
 import jakarta.ws.rs.core.SecurityContext;
+import jakarta.ws.rs.core.UriInfo;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
+import java.util.function.UnaryOperator;
 
 /** The parameters of a read of any source, as the client sent them; {@code null} for one that is absent. */
 record ReadParameters(
-        String from, String limit, String level, String waitMs, String since, String until, String as, SecurityContext security) {
+        String from,
+        String limit,
+        String level,
+        String waitMs,
+        String since,
+        String until,
+        String as,
+        SecurityContext security) {
 
     static final String SINCE = "since";
     static final String UNTIL = "until";
@@ -43,7 +50,9 @@ record ReadParameters(
 
     /** The same parameters, starting at the end unless they say otherwise. */
     ReadParameters fromEnd() {
-        return from == null && since == null ? new ReadParameters("end", limit, level, waitMs, null, until, as, security) : this;
+        return from == null && since == null
+                ? new ReadParameters("end", limit, level, waitMs, null, until, as, security)
+                : this;
     }
 
     /** Returns whether messages that are JSON are answered as JSON. */
@@ -55,9 +64,11 @@ record ReadParameters(
     }
 
     TimeRange times() {
-        if (since != null && ("end".equals(from) || "last".equals(from)) || until != null && ("last".equals(from) || waitMs != null)) {
+        if (since != null && ("end".equals(from) || "last".equals(from))
+                || until != null && ("last".equals(from) || waitMs != null)) {
             throw new BadRequestProblem(
-                    ProblemType.BAD_REQUEST, "A time cannot be combined with from=end or from=last, and \"until\" not with \"waitMs\"");
+                    ProblemType.BAD_REQUEST,
+                    "A time cannot be combined with from=end or from=last, and \"until\" not with \"waitMs\"");
         }
         return new TimeRange(time(SINCE, since, Long.MIN_VALUE), time(UNTIL, until, Long.MAX_VALUE));
     }
@@ -67,13 +78,15 @@ record ReadParameters(
             // A plus sign that was not encoded arrives as a space.
             return value == null
                     ? otherwise
-                    : OffsetDateTime.parse(value.replaceFirst("^(.{10}) ", "$1T").replace(' ', '+'))
+                    : OffsetDateTime.parse(
+                                    value.replaceFirst("^(.{10}) ", "$1T").replace(' ', '+'))
                             .plusNanos(NANOS_PER_MS - 1)
                             .toInstant()
                             .toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
             throw new BadRequestProblem(
-                    ProblemType.BAD_REQUEST, "\"" + name + "\" must be a time with a zone (RFC 3339), such as 2026-12-24T18:00:00Z");
+                    ProblemType.BAD_REQUEST,
+                    "\"" + name + "\" must be a time with a zone (RFC 3339), such as 2026-12-24T18:00:00Z");
         }
     }
 
@@ -88,7 +101,8 @@ record ReadParameters(
                 first,
                 format == ReadFormat.HEADERS ? 0 : most,
                 isPage,
-                patience == 0 ? 0 : Math.min(patience, TokenExpiry.leftMs(security)), times());
+                patience == 0 ? 0 : Math.min(patience, TokenExpiry.leftMs(security)),
+                times());
     }
 
     /**

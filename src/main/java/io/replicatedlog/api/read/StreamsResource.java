@@ -1,14 +1,13 @@
 package io.replicatedlog.api.read;
 
-import jakarta.ws.rs.core.UriInfo;
-import io.replicatedlog.api.Reads;
 import static io.replicatedlog.api.read.ReadParameters.AS;
-import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
+import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.LogIds;
+import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
@@ -35,6 +34,7 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.SecurityContext;
+import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.util.List;
 

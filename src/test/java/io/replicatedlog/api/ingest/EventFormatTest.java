@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Bodies and the messages of the appends that they become. */
 class EventFormatTest {
 
-    private static final NodeConfig.Bounds BOUNDS = new NodeConfigReader(name -> Optional.empty(), 1 << 30, type -> false).read().bounds();
+    private static final NodeConfig.Bounds BOUNDS = new NodeConfigReader(
+                    name -> Optional.empty(), 1 << 30, type -> false)
+            .read()
+            .bounds();
 
     private final Map<String, List<String>> headers = new HashMap<>();
     private List<byte[]> appends;
@@ -48,13 +51,15 @@ class EventFormatTest {
             application/json      | {"kind":"EventList","apiVersion":"v1","items":[1]} | {"kind":"EventList","apiVersion":"v1","items":[1]}
             """)
     void shouldFindTheEventsOfABody(String type, String body, String events) {
-        assertThat(String.join("&", decode(type, null, false, lines(body).getBytes(UTF_8)))).isEqualTo(lines(events));
+        assertThat(String.join("&", decode(type, null, false, lines(body).getBytes(UTF_8))))
+                .isEqualTo(lines(events));
     }
 
     @ParameterizedTest
     @CsvSource({"a~ b", "a^~ b^~", "~a~~ ~ b~", "a^ b^"})
     void shouldSplitLinesHoweverTheyEnd(String body) {
-        assertThat(decode("text/plain", null, true, lines(body).getBytes(UTF_8))).containsExactly("a", " b");
+        assertThat(decode("text/plain", null, true, lines(body).getBytes(UTF_8)))
+                .containsExactly("a", " b");
     }
 
     @ParameterizedTest
@@ -93,14 +98,16 @@ class EventFormatTest {
     @Test
     void shouldRefuseWhatIsBeyondALimitOrNoText() {
         assertRefused("application/json", "[".repeat(1_000_000).getBytes(UTF_8), "deeper than 200 levels");
-        assertRefused("text/plain", "x".repeat(BOUNDS.maxMessageBytes() + 1).getBytes(UTF_8), "Event 1 has 1048577 bytes");
+        assertRefused(
+                "text/plain", "x".repeat(BOUNDS.maxMessageBytes() + 1).getBytes(UTF_8), "Event 1 has 1048577 bytes");
         assertRefused("text/plain", "text".getBytes(Charset.forName("UTF-16LE")), "UTF-16");
         assertRefused("text/plain", new byte[] {0x1F, (byte) 0x8B, 8}, "Content-Encoding: gzip");
     }
 
     @Test
     void shouldMakeSeveralAppendsOfManyEvents() {
-        List<String> events = decode("text/plain", null, true, "\"\\\u0001\n".repeat(25_000).getBytes(UTF_8));
+        List<String> events =
+                decode("text/plain", null, true, "\"\\\u0001\n".repeat(25_000).getBytes(UTF_8));
 
         assertThat(events).hasSize(25_000).containsOnly("\"\\\u0001");
         assertThat(appends).hasSize(3);
@@ -137,7 +144,11 @@ class EventFormatTest {
     private List<String> decode(String type, String charset, boolean splitsLines, byte[] body) {
         AppendBodies bodies = new AppendBodies(BOUNDS, "", any -> {});
         String[] names = type.split("/");
-        id = new EventFormat(new MediaType(names[0], names[1], charset), splitsLines, CloudEvent.of(headers), BOUNDS.maxMessageBytes())
+        id = new EventFormat(
+                        new MediaType(names[0], names[1], charset),
+                        splitsLines,
+                        CloudEvent.of(headers),
+                        BOUNDS.maxMessageBytes())
                 .decode(body, bodies, any -> {});
         appends = bodies.finish();
         return appends.stream()

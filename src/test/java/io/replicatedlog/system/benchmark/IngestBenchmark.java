@@ -37,7 +37,8 @@ class IngestBenchmark {
 
     @Test
     void shouldMeasureEventsAndTimes() {
-        try (LibertyCluster cluster = LibertyCluster.start("bench-ingest", 2, Map.of("JVM_ARGS", "-XX:CICompilerCount=4"))) {
+        try (LibertyCluster cluster =
+                LibertyCluster.start("bench-ingest", 2, Map.of("JVM_ARGS", "-XX:CICompilerCount=4"))) {
             String url = cluster.primary().url();
             String events = (EVENT + "\n").repeat(1_000);
             String messages = (Json.createValue(EVENT) + "\n").repeat(1_000);
@@ -45,7 +46,10 @@ class IngestBenchmark {
                     "ingest, against the same messages as lines at /append",
                     () -> post(url + "/api/v1/ingest/events", events),
                     () -> post(url + "/api/v1/append", messages));
-            compare("as=json, against plain pages", () -> get(url + "/api/v1/entries?as=json"), () -> get(url + "/api/v1/entries"));
+            compare(
+                    "as=json, against plain pages",
+                    () -> get(url + "/api/v1/entries?as=json"),
+                    () -> get(url + "/api/v1/entries"));
             while (cluster.primary().client().end() < ENTRIES) {
                 post(url + "/api/v1/ingest/events", events);
             }
@@ -61,9 +65,15 @@ class IngestBenchmark {
                 .limit(2 * ROUNDS)
                 .toList()
                 .subList(ROUNDS, 2 * ROUNDS);
-        double[] shares = rates.stream().mapToDouble(pair -> pair[0] / pair[1]).sorted().toArray();
-        say("%s: %.0f entries/s; share %.2f (median), %.2f to %.2f", title,
-                1_000 * median(rates.stream().mapToDouble(pair -> pair[0]).toArray()), median(shares), shares[0], shares[ROUNDS - 1]);
+        double[] shares =
+                rates.stream().mapToDouble(pair -> pair[0] / pair[1]).sorted().toArray();
+        say(
+                "%s: %.0f entries/s; share %.2f (median), %.2f to %.2f",
+                title,
+                1_000 * median(rates.stream().mapToDouble(pair -> pair[0]).toArray()),
+                median(shares),
+                shares[0],
+                shares[ROUNDS - 1]);
     }
 
     private static double post(String url, String body) {
@@ -78,9 +88,13 @@ class IngestBenchmark {
         long end = node.end();
         Random random = new Random(1);
         double[] millis = DoubleStream.generate(() -> {
-                    long time = node.get("/api/v1/entries/" + random.nextLong(end)).json().getJsonNumber("timestamp").longValue();
+                    long time = node.get("/api/v1/entries/" + random.nextLong(end))
+                            .json()
+                            .getJsonNumber("timestamp")
+                            .longValue();
                     long startNs = System.nanoTime();
-                    String page = node.get("/api/v1/entries?limit=1&since=" + Instant.ofEpochMilli(time)).body();
+                    String page = node.get("/api/v1/entries?limit=1&since=" + Instant.ofEpochMilli(time))
+                            .body();
                     double took = (System.nanoTime() - startNs) / 1e6;
                     assertThat(page).contains("\"timestamp\":" + time);
                     return took;
@@ -97,13 +111,15 @@ class IngestBenchmark {
         byte[] body = (EVENT + "\n").repeat(events).getBytes(UTF_8);
         LogClient client = new LogClient(node.url(), Duration.ofMinutes(2));
         long before = client.end();
-        List<CompletableFuture<LogClient.Answer>> answers = Stream.generate(() -> client.sendAsync(client.request("/api/v1/ingest/large?w=all")
-                        .header("Content-Type", LINES)
-                        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-                        .build()))
+        List<CompletableFuture<LogClient.Answer>> answers = Stream.generate(
+                        () -> client.sendAsync(client.request("/api/v1/ingest/large?w=all")
+                                .header("Content-Type", LINES)
+                                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                                .build()))
                 .limit(20)
                 .toList();
-        Map<Integer, Long> statuses = answers.stream().collect(Collectors.groupingBy(answer -> answer.join().status(), TreeMap::new, Collectors.counting()));
+        Map<Integer, Long> statuses = answers.stream()
+                .collect(Collectors.groupingBy(answer -> answer.join().status(), TreeMap::new, Collectors.counting()));
         say("twenty bodies of 16 MiB at %s: statuses %s", node.name(), statuses);
         assertThat(statuses.keySet()).contains(200).isSubsetOf(200, 503);
         assertThat(client.end() - before).isEqualTo(events * statuses.get(200));

@@ -1,10 +1,5 @@
 package io.replicatedlog.system.operation;
 
-import org.openqa.selenium.JavascriptExecutor;
-import java.time.temporal.ChronoUnit;
-import java.time.ZoneId;
-import java.time.LocalDateTime;
-import java.time.Instant;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +14,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -34,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
+import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.WebElement;
@@ -429,8 +429,11 @@ class ConsoleIT {
         await().until(() -> Instant.now().isAfter(second));
         long offset = appendTo("timed", "{\"id\":12345678901234567890,\"who\":[\"<b>Zo\\u00eb</b>\"],\"none\":{}}");
 
-        ((JavascriptExecutor) browser).executeScript(
-                "arguments[0].value = arguments[1]", find("#time"), LocalDateTime.ofInstant(second, ZoneId.systemDefault()).toString());
+        ((JavascriptExecutor) browser)
+                .executeScript(
+                        "arguments[0].value = arguments[1]",
+                        find("#time"),
+                        LocalDateTime.ofInstant(second, ZoneId.systemDefault()).toString());
         find("#time-form button").click();
         awaitOffsets(offset);
         find("#entries li button:not(.stream)").click();

@@ -1,6 +1,5 @@
 package io.replicatedlog.system.producers;
 
-import java.util.stream.Stream;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,6 +23,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,7 +43,9 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     void shouldStoreACapturedRequest(String sender, int events, String start) throws IOException {
         String request = Files.readString(Path.of("src/test/resources/producers", sender + ".http"), ISO_8859_1);
 
-        String answer = RawHttp.send(cluster.secondary(1), request.replaceFirst("Connection: .*\r?\n", "").replaceFirst("(\r?\n)", "$1Connection: close$1"));
+        String answer = RawHttp.send(
+                cluster.secondary(1),
+                request.replaceFirst("Connection: .*\r?\n", "").replaceFirst("(\r?\n)", "$1Connection: close$1"));
 
         assertThat(answer).startsWith("HTTP/1.1 200");
         assertThat(primary.messages(sender)).hasSize(events).allMatch(message -> message.startsWith(start));
@@ -64,12 +66,20 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
 
     @Test
     void shouldStoreEqualBodiesWithoutAnIdEachTime() throws IOException {
-        send(cluster.secondary(1), "equal?split=lines&w=all", gzip("a\r\nb".getBytes(UTF_8), 1), "Content-Encoding", "gzip");
-        Answer answer = send(cluster.primary(), "equal?split=lines&w=all", "a\nb\n".getBytes(UTF_8), "Content-Type", "text/plain");
+        send(
+                cluster.secondary(1),
+                "equal?split=lines&w=all",
+                gzip("a\r\nb".getBytes(UTF_8), 1),
+                "Content-Encoding",
+                "gzip");
+        Answer answer = send(
+                cluster.primary(), "equal?split=lines&w=all", "a\nb\n".getBytes(UTF_8), "Content-Type", "text/plain");
 
         assertThat(answer.json().getInt("acks")).isEqualTo(3);
         assertThat(primary.messages("equal")).containsExactly("a", "b", "a", "b");
-        assertThat(send(cluster.secondary(1), "equal", "[]".getBytes(UTF_8), "Content-Type", JSON).body()).isEqualTo("{\"count\":0}");
+        assertThat(send(cluster.secondary(1), "equal", "[]".getBytes(UTF_8), "Content-Type", JSON)
+                        .body())
+                .isEqualTo("{\"count\":0}");
     }
 
     @Test
@@ -79,19 +89,26 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         byte[] valid = "{}".getBytes(UTF_8);
         byte[] packed = gzip("{}\n".repeat(1_000).getBytes(UTF_8), 1);
 
-        assertRefused(send(node, "no", ("{}\n".repeat(20_000) + "{").getBytes(UTF_8), "Content-Type", JSON), "line 20001");
-        assertRefused(send(node, "no", gzip("{}\n".repeat(100_000).getBytes(UTF_8), 200), "Content-Encoding", "gzip"), "16777216");
-        assertRefused(send(node, "no", Arrays.copyOf(packed, packed.length - 9), "Content-Encoding", "gzip"), "incomplete");
+        assertRefused(
+                send(node, "no", ("{}\n".repeat(20_000) + "{").getBytes(UTF_8), "Content-Type", JSON), "line 20001");
+        assertRefused(
+                send(node, "no", gzip("{}\n".repeat(100_000).getBytes(UTF_8), 200), "Content-Encoding", "gzip"),
+                "16777216");
+        assertRefused(
+                send(node, "no", Arrays.copyOf(packed, packed.length - 9), "Content-Encoding", "gzip"), "incomplete");
         assertRefused(send(node, "no", valid, "Content-Type", "image/png"), "JSON or text");
         assertRefused(send(node, "no", valid, "Content-Type", "no type"), "");
         assertRefused(send(node, "no?w=9", valid, "Content-Type", JSON), "members");
         assertRefused(send(node, "no?spilt=lines", valid, "Content-Type", JSON), "spilt");
         assertRefused(send(node, "n%0Ao", valid, "Content-Type", JSON), "name");
-        assertThat(send(node, "no", valid, "Origin", "https://elsewhere.example").status()).isEqualTo(403);
+        assertThat(send(node, "no", valid, "Origin", "https://elsewhere.example")
+                        .status())
+                .isEqualTo(403);
 
         assertThat(primary.end()).isEqualTo(end);
         assertThat(send(node, "own-page", valid, "Origin", node.url()).status()).isEqualTo(200);
-        assertThat(Metrics.of(node.client()).value("replicatedlog_ingest_refused_total{problem=\"too-large\"}")).isEqualTo(1);
+        assertThat(Metrics.of(node.client()).value("replicatedlog_ingest_refused_total{problem=\"too-large\"}"))
+                .isEqualTo(1);
         assertThat(node.log()).contains("Refused events for /v1/ingest/no with 422 bad-request: The JSON is cut off");
     }
 
@@ -99,7 +116,8 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     void shouldNotTakeAnEventForStoredThatTooFewNodesHave() {
         cluster.secondary(2).freeze();
 
-        Answer answer = send(cluster.secondary(1), "late?w=all&timeoutMs=100", "{}".getBytes(UTF_8), "Content-Type", JSON);
+        Answer answer =
+                send(cluster.secondary(1), "late?w=all&timeoutMs=100", "{}".getBytes(UTF_8), "Content-Type", JSON);
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(503);
         assertThat(answer.json().getString("appended")).isEqualTo("unknown");
@@ -122,9 +140,11 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         assertThat(lines).zipSatisfy(members, (line, member) -> assertThat(line).contains(member));
         assertThat(primary.get("/api/v1/entries?prefix=data&as=json").body()).contains(String.join(",", lines));
         try (EventClient events = EventClient.of(cluster.secondary(1).url() + "/api/v1/streams/data?as=json")) {
-            assertThat(lines).allSatisfy(line -> assertThat(events.next().data()).isEqualTo(line));
+            assertThat(lines)
+                    .allSatisfy(line -> assertThat(events.next().data()).isEqualTo(line));
         }
-        assertThat(command("read", "data", "--as-json").lines()).zipSatisfy(members, (line, member) -> assertThat(line).contains(member));
+        assertThat(command("read", "data", "--as-json").lines())
+                .zipSatisfy(members, (line, member) -> assertThat(line).contains(member));
     }
 
     @Test
@@ -135,7 +155,12 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         String range = "level=linearizable&since=" + second.atOffset(ZoneOffset.ofHours(2)) + "&until=" + third;
 
         for (String path : List.of("/api/v1/entries?", "/api/v1/entries?prefix=tim&", "/api/v1/streams/timed?")) {
-            assertThat(cluster.secondary(1).client().get(path + range).json().getJsonArray("entries").getValuesAs(JsonObject.class))
+            assertThat(cluster.secondary(1)
+                            .client()
+                            .get(path + range)
+                            .json()
+                            .getJsonArray("entries")
+                            .getValuesAs(JsonObject.class))
                     .extracting(entry -> entry.getString("message"))
                     .containsExactly("wanted");
             assertThat(lines(path + range)).singleElement().asString().contains("wanted");
@@ -144,8 +169,16 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
             }
             assertThat(primary.get(path + "since=yesterday").problem()).isEqualTo("bad-request");
         }
-        assertThat(command("read", "timed", "--since", second.toString(), "--until", third.toString())).isEqualTo("wanted\n");
-        assertThat(command("read", "timed", "--since", "2000-01-01T00:00:00+01:00", "--until", first.plusMillis(1).toString())).isEqualTo("early\n");
+        assertThat(command("read", "timed", "--since", second.toString(), "--until", third.toString()))
+                .isEqualTo("wanted\n");
+        assertThat(command(
+                        "read",
+                        "timed",
+                        "--since",
+                        "2000-01-01T00:00:00+01:00",
+                        "--until",
+                        first.plusMillis(1).toString()))
+                .isEqualTo("early\n");
         assertThat(command("read", "--until", "2000-01-01T00:00:00Z")).isEmpty();
     }
 
@@ -153,12 +186,18 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     private Instant appendLater(String message) {
         long now = System.currentTimeMillis();
         await().until(() -> System.currentTimeMillis() > now);
-        return Instant.ofEpochMilli(primary.append("timed", message, 3, 10_000).json().getJsonNumber("timestamp").longValue());
+        return Instant.ofEpochMilli(primary.append("timed", message, 3, 10_000)
+                .json()
+                .getJsonNumber("timestamp")
+                .longValue());
     }
 
     /** Runs {@code replicated-log}. */
     private static String command(String... arguments) {
-        return Program.java(System.getProperty("java.class.path"), Stream.concat(Stream.of(Main.class.getName()), Stream.of(arguments)).toArray(String[]::new))
+        return Program.java(
+                        System.getProperty("java.class.path"),
+                        Stream.concat(Stream.of(Main.class.getName()), Stream.of(arguments))
+                                .toArray(String[]::new))
                 .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
                 .output();
     }
@@ -170,7 +209,12 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     }
 
     private List<String> lines(String path) {
-        return primary.send(primary.request(path).header("Accept", "application/x-ndjson").build()).body().lines().toList();
+        return primary.send(primary.request(path)
+                        .header("Accept", "application/x-ndjson")
+                        .build())
+                .body()
+                .lines()
+                .toList();
     }
 
     private static byte[] gzip(byte[] part, int times) throws IOException {
@@ -185,6 +229,9 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
 
     private static Answer send(LibertyNode node, String target, byte[] body, String... headers) {
         LogClient client = node.client();
-        return client.send(client.request("/api/v1/ingest/" + target).headers(headers).POST(HttpRequest.BodyPublishers.ofByteArray(body)).build());
+        return client.send(client.request("/api/v1/ingest/" + target)
+                .headers(headers)
+                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                .build());
     }
 }

@@ -51,23 +51,39 @@ class ProducersIT {
     private static LibertyCluster cluster;
     private static String token;
 
+    /** For clients that also read. */
+    private static String adminToken;
+
     @BeforeAll
     static void start() throws IOException {
         KeyStores stores = new KeyStores(folder);
         Files.copy(folder.resolve("authority.pem"), folder.resolve("ca.pem"));
         Tokens tokens = new Tokens();
         token = tokens.of("log-writer");
+        adminToken = tokens.of("log-admin");
         Files.writeString(folder.resolve("token"), token + "\n");
-        cluster = LibertyCluster.prepare("producers", 2, Map.of(
-                "REPLICATEDLOG_FAILOVER", "automatic",
-                "REPLICATEDLOG_CLUSTER_SECRET", "a-secret-of-the-cluster",
-                "CLIENT_AUTHENTICATION", "jwt",
-                "MP_JWT_VERIFY_ISSUER", Tokens.ISSUER,
-                "MP_JWT_VERIFY_PUBLICKEY_LOCATION", tokens.writePublicKey(folder.resolve("issuer.pem")).toString(),
-                "TLS", "on",
-                "TLS_KEY_STORE", stores.node("node", "dns:localhost,ip:127.0.0.1").toString(),
-                "TLS_TRUST_STORE", stores.trust().toString(),
-                "TLS_KEY_STORE_PASSWORD", KeyStores.PASSWORD));
+        cluster = LibertyCluster.prepare(
+                "producers",
+                2,
+                Map.of(
+                        "REPLICATEDLOG_FAILOVER",
+                        "automatic",
+                        "REPLICATEDLOG_CLUSTER_SECRET",
+                        "a-secret-of-the-cluster",
+                        "CLIENT_AUTHENTICATION",
+                        "jwt",
+                        "MP_JWT_VERIFY_ISSUER",
+                        Tokens.ISSUER,
+                        "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
+                        tokens.writePublicKey(folder.resolve("issuer.pem")).toString(),
+                        "TLS",
+                        "on",
+                        "TLS_KEY_STORE",
+                        stores.node("node", "dns:localhost,ip:127.0.0.1").toString(),
+                        "TLS_TRUST_STORE",
+                        stores.trust().toString(),
+                        "TLS_KEY_STORE_PASSWORD",
+                        KeyStores.PASSWORD));
         for (LibertyNode node : cluster.nodes()) {
             int port = LibertyCluster.freePort();
             node.configure(Map.of("HTTPS_PORT", Integer.toString(port)));
@@ -75,7 +91,9 @@ class ProducersIT {
             node.launch();
         }
         cluster.nodes().forEach(LibertyNode::awaitReady);
-        await().atMost(SOON).ignoreExceptions().until(() -> secondary().append("first", 3).status() == 200);
+        await().atMost(SOON)
+                .ignoreExceptions()
+                .until(() -> secondary().append("first", 3).status() == 200);
     }
 
     @AfterAll
@@ -88,9 +106,14 @@ class ProducersIT {
         Path project = Program.copy("log4j", folder);
         Path configuration = Files.writeString(folder.resolve("log4j2.xml"), configuration("<Configuration"));
 
-        String printed = java(Program.build(project), "Till").with("LOG4J_CONFIGURATION_FILE", configuration.toString()).output();
+        String printed = java(Program.build(project), "Till", token)
+                .with("LOG4J_CONFIGURATION_FILE", configuration.toString())
+                .output();
 
-        assertThat(data("shop")).as(printed).extracting(event -> event.getString("message")).containsExactly("Zoë paid", "order-18 failed");
+        assertThat(data("shop"))
+                .as(printed)
+                .extracting(event -> event.getString("message"))
+                .containsExactly("Zoë paid", "order-18 failed");
         assertThat(data("shop").get(1).getString("error.stack_trace")).contains("no stock", "\tat Till.main");
     }
 
@@ -110,12 +133,16 @@ class ProducersIT {
             LogClient api = new LogClient("http://" + address);
             // An alert that is older than the time for which Alertmanager groups alerts is sent at once.
             String alert = "[{\"labels\":{\"alertname\":\"Zoë\"},\"startsAt\":\"2020-01-01T00:00:00Z\"}]";
-            await().atMost(SOON).ignoreExceptions().until(() -> api.post("/api/v2/alerts", alert).status() == 200);
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> api.post("/api/v2/alerts", alert).status() == 200);
 
-            await().atMost(SOON).untilAsserted(() -> assertThat(data("alerts"))
-                    .as(alertmanager.printed())
-                    .extracting(event -> event.getJsonObject("commonLabels").getString("alertname"))
-                    .containsExactly("Zoë"));
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(data("alerts"))
+                            .as(alertmanager.printed())
+                            .extracting(
+                                    event -> event.getJsonObject("commonLabels").getString("alertname"))
+                            .containsExactly("Zoë"));
         }
     }
 
@@ -126,60 +153,97 @@ class ProducersIT {
         new Program("npm", "ci", "--silent").in(project).output();
         Files.writeString(project.resolve("send.js"), configuration("from 'cloudevents'"));
 
-        node(project, "send.js");
-        node(project, "send.js");
+        node(project, "send.js", token);
+        node(project, "send.js", token);
 
         assertThat(data("orders")).singleElement().satisfies(event -> {
             assertThat(event.getString("type")).isEqualTo("example.order.paid");
             assertThat(event.getJsonObject("data")).hasToString("{\"order\":17}");
         });
 
-        new Program("npm", "run", "generate", "--", ApiDescription.FOR_CLIENTS.toAbsolutePath().toString()).in(project).output();
+        new Program(
+                        "npm",
+                        "run",
+                        "generate",
+                        "--",
+                        ApiDescription.FOR_CLIENTS.toAbsolutePath().toString())
+                .in(project)
+                .output();
         new Program("npm", "run", "check").in(project).output();
-        assertThat(node(project, "generated-client.js").lines()).containsExactly("placed", "{ order: 17 }");
+        assertThat(node(project, "generated-client.js", adminToken).lines()).containsExactly("placed", "{ order: 17 }");
     }
 
     @Test
     void shouldServeAGeneratedJavaClient() throws IOException {
-        new Program("mvn", "-B", "-q", Program.dependencyPlugin("copy"), "-Dartifact=" + GENERATOR, "-DoutputDirectory=.", "-Dmdep.stripVersion")
+        new Program(
+                        "mvn",
+                        "-B",
+                        "-q",
+                        Program.dependencyPlugin("copy"),
+                        "-Dartifact=" + GENERATOR,
+                        "-DoutputDirectory=.",
+                        "-Dmdep.stripVersion")
                 .in(folder)
                 .output();
         Path project = Program.copy("generated", folder);
         Program.java(
                         folder.resolve("openapi-generator-cli.jar").toString(),
                         "org.openapitools.codegen.OpenAPIGenerator",
-                        "generate", "-g", "java", "--library", "native", "-i", ApiDescription.FOR_CLIENTS.toString(), "-o", project.toString())
+                        "generate",
+                        "-g",
+                        "java",
+                        "--library",
+                        "native",
+                        "-i",
+                        ApiDescription.FOR_CLIENTS.toString(),
+                        "-o",
+                        project.toString())
                 .output();
 
-        assertThat(java(Program.build(project), "Shop").output().lines()).containsExactly("placed", "paid", "shipped", "{order=17}");
+        assertThat(java(Program.build(project), "Shop", adminToken).output().lines())
+                .containsExactly("placed", "paid", "shipped", "{order=17}");
     }
 
     @Test
     @Order(Integer.MAX_VALUE)
     void shouldLoseNoLineOfSyslogNgWhenThePrimaryIsKilled() throws IOException {
         assumeTrue(Command.succeeds("/usr/sbin/syslog-ng", "--version"), "syslog-ng is not installed");
-        Set<String> sent = IntStream.range(0, LINES).mapToObj(i -> "Zoë paid \"order-" + i + "\"").collect(Collectors.toSet());
+        Set<String> sent = IntStream.range(0, LINES)
+                .mapToObj(i -> "Zoë paid \"order-" + i + "\"")
+                .collect(Collectors.toSet());
         Files.write(folder.resolve("app.log"), sent);
         Files.writeString(
                 folder.resolve("syslog-ng.conf"),
-                "@version: current\n@include \"scl.conf\"\nsource s_src { file(\"" + folder.resolve("app.log") + "\" flags(no-parse)); };\n"
+                "@version: current\n@include \"scl.conf\"\nsource s_src { file(\"" + folder.resolve("app.log")
+                        + "\" flags(no-parse)); };\n"
                         + configuration("destination d_log").replace("THE-TOKEN", token));
         long start = secondary().end();
         try (Program syslog = new Program(
-                        "/usr/sbin/syslog-ng", "--foreground", "--stderr", "--no-caps", "--cfgfile=syslog-ng.conf",
-                        "--persist-file=" + folder.resolve("persist"), "--pidfile=" + folder.resolve("pid"), "--control=" + folder.resolve("control"))
+                        "/usr/sbin/syslog-ng",
+                        "--foreground",
+                        "--stderr",
+                        "--no-caps",
+                        "--cfgfile=syslog-ng.conf",
+                        "--persist-file=" + folder.resolve("persist"),
+                        "--pidfile=" + folder.resolve("pid"),
+                        "--control=" + folder.resolve("control"))
                 .in(folder)
                 .start()) {
-            await().atMost(SOON).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> assertThat(secondary().end()).as(syslog.printed()).isGreaterThan(start));
+            await().atMost(SOON)
+                    .pollInterval(Duration.ofMillis(5))
+                    .untilAsserted(() ->
+                            assertThat(secondary().end()).as(syslog.printed()).isGreaterThan(start));
 
             cluster.primary().kill();
 
             assertThat(secondary().end() - start).as("lines before the kill").isLessThan(LINES);
             await().atMost(SOON).until(() -> secondary().end() - start >= LINES);
-            await().atMost(SOON).ignoreExceptions().until(() -> data("syslog").stream()
-                    .map(line -> line.getString("MESSAGE"))
-                    .collect(Collectors.toSet())
-                    .equals(sent));
+            await().atMost(SOON)
+                    .ignoreExceptions()
+                    .until(() -> data("syslog").stream()
+                            .map(line -> line.getString("MESSAGE"))
+                            .collect(Collectors.toSet())
+                            .equals(sent));
         }
     }
 
@@ -197,17 +261,21 @@ class ProducersIT {
                 .replace("/etc/replicated-log", folder.toString());
     }
 
-    private static Program java(String classPath, String main) {
-        return Program.java(classPath, "-Djavax.net.ssl.trustStore=" + folder.resolve("trust.p12"), "-Djavax.net.ssl.trustStorePassword=" + KeyStores.PASSWORD, main)
+    private static Program java(String classPath, String main, String bearer) {
+        return Program.java(
+                        classPath,
+                        "-Djavax.net.ssl.trustStore=" + folder.resolve("trust.p12"),
+                        "-Djavax.net.ssl.trustStorePassword=" + KeyStores.PASSWORD,
+                        main)
                 .with("LOG", secureUrl())
-                .with("LOG_TOKEN", token);
+                .with("LOG_TOKEN", bearer);
     }
 
-    private static String node(Path project, String script) {
+    private static String node(Path project, String script, String bearer) {
         return new Program("node", "--no-warnings", script)
                 .in(project)
                 .with("LOG", secureUrl())
-                .with("LOG_TOKEN", token)
+                .with("LOG_TOKEN", bearer)
                 .with("NODE_EXTRA_CA_CERTS", folder.resolve("ca.pem").toString())
                 .output();
     }
@@ -217,7 +285,7 @@ class ProducersIT {
     }
 
     private static LogClient secondary() {
-        return cluster.secondary(1).client().with(token);
+        return cluster.secondary(1).client().with(adminToken);
     }
 
     private static List<JsonObject> data(String stream) {
@@ -227,7 +295,9 @@ class ProducersIT {
                         .build())
                 .body()
                 .lines()
-                .map(line -> READERS.createReader(new StringReader(line)).readObject().getJsonObject("data"))
+                .map(line -> READERS.createReader(new StringReader(line))
+                        .readObject()
+                        .getJsonObject("data"))
                 .toList();
     }
 }

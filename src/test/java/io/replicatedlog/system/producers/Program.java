@@ -25,7 +25,9 @@ final class Program implements AutoCloseable {
     /** @param arguments options of the JVM, the main class, and its arguments */
     static Program java(String classPath, String... arguments) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        return new Program(Stream.concat(Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath), Stream.of(arguments)).toArray(String[]::new));
+        return new Program(
+                Stream.concat(Stream.of(java, "-XX:TieredStopAtLevel=1", "-cp", classPath), Stream.of(arguments))
+                        .toArray(String[]::new));
     }
 
     /** Compiles a Maven project, and returns its class path. */
@@ -39,7 +41,8 @@ final class Program implements AutoCloseable {
     }
 
     static String dependencyPlugin(String goal) {
-        return "org.apache.maven.plugins:maven-dependency-plugin:" + System.getProperty("maven-dependency-plugin.version") + ":" + goal;
+        return "org.apache.maven.plugins:maven-dependency-plugin:"
+                + System.getProperty("maven-dependency-plugin.version") + ":" + goal;
     }
 
     /** Copies the files of a folder of {@code src/test/programs}, so that a build leaves nothing in the sources. */
@@ -80,8 +83,13 @@ final class Program implements AutoCloseable {
     /** Runs the program, which must succeed, to its end. */
     String output() {
         try (Program started = start()) {
-            int status = process.onExit().orTimeout(LIMIT_MINUTES, TimeUnit.MINUTES).join().exitValue();
-            assertThat(status).as("%s: %s", builder.command().get(0), started.printed()).isZero();
+            int status = process.onExit()
+                    .orTimeout(LIMIT_MINUTES, TimeUnit.MINUTES)
+                    .join()
+                    .exitValue();
+            assertThat(status)
+                    .as("%s: %s", builder.command().get(0), started.printed())
+                    .isZero();
             return started.printed();
         }
     }

@@ -36,8 +36,12 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             new Route("/api/v1/streams/{name}", LINES));
 
     /** Changes that accept no condition in a header. */
-    private static final Set<String> OTHER_CHANGES =
-            Set.of("/api/v1/appends", "/api/v1/ingest/{name}", "/api/v1/trim", "/api/v1/cluster/primary", "/api/v1/cluster/nodes");
+    private static final Set<String> OTHER_CHANGES = Set.of(
+            "/api/v1/appends",
+            "/api/v1/ingest/{name}",
+            "/api/v1/trim",
+            "/api/v1/cluster/primary",
+            "/api/v1/cluster/nodes");
 
     /** Members of an append's body that are not conditions. */
     private static final Set<String> OTHER_MEMBERS =

@@ -437,8 +437,7 @@ class LonePrimaryIT {
         JsonObject answer = entries.getJsonObject("responses").getJsonObject("200");
 
         assertThat(parameters(served, append))
-                .contains(
-                        "Idempotency-Key", "Idempotency-Since", "If-Match", "w", "timeoutMs", "redirect");
+                .contains("Idempotency-Key", "Idempotency-Since", "If-Match", "w", "timeoutMs", "redirect");
         assertThat(append.getJsonObject("responses"))
                 .containsKeys(
                         "200", "202", "307", "400", "408", "409", "412", "413", "415", "422", "429", "500", "503",

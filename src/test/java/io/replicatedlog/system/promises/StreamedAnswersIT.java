@@ -72,8 +72,12 @@ class StreamedAnswersIT {
             new Answer("/api/v1/streams/{name}", EVENTS));
 
     /** Documents that are complete before the node sends them. */
-    private static final Set<String> NOT_STREAMED =
-            Set.of("/api/v1/entries/{offset}", "/api/v1/streams", "/api/v1/cluster", "/api/v1/cluster/primary", "/api/v1/ready");
+    private static final Set<String> NOT_STREAMED = Set.of(
+            "/api/v1/entries/{offset}",
+            "/api/v1/streams",
+            "/api/v1/cluster",
+            "/api/v1/cluster/primary",
+            "/api/v1/ready");
 
     private record Protocol(String option, boolean isTls) {}
 

@@ -1,6 +1,5 @@
 package io.replicatedlog.system.security;
 
-import io.replicatedlog.system.fixture.Tokens;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +12,7 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.RawHttp;
+import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpRequest;

@@ -1,7 +1,7 @@
 package io.replicatedlog.system.security;
 
-import io.replicatedlog.system.fixture.Tokens;
 import io.replicatedlog.system.fixture.KeyStores;
+import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.replicatedlog.system.security;
 
-import io.replicatedlog.system.fixture.Tokens;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
@@ -13,6 +12,7 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.RawHttp;
+import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -1,11 +1,11 @@
 package io.replicatedlog.system.security;
 
-import io.replicatedlog.system.fixture.Tokens;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.replicatedlog.system.fixture.KeyStores;
+import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

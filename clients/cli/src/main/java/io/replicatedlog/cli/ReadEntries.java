@@ -1,6 +1,5 @@
 package io.replicatedlog.cli;
 
-import java.time.OffsetDateTime;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
@@ -8,6 +7,7 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
+import java.time.OffsetDateTime;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -161,7 +161,8 @@ final class ReadEntries implements Callable<Integer> {
         if (hasData && entry.data().isPresent()) {
             // The sender's characters stay. In valid JSON, line ends are white space.
             String head = json(entry, false);
-            out.write(head.substring(0, head.length() - 1) + ",\"data\":" + entry.message().replace('\n', ' ').replace('\r', ' ') + '}');
+            out.write(head.substring(0, head.length() - 1) + ",\"data\":"
+                    + entry.message().replace('\n', ' ').replace('\r', ' ') + '}');
         } else {
             out.write(isJson || hasData ? json(entry, true) : entry.message());
         }

@@ -394,5 +394,4 @@ class ProgramTest {
         int status = Program.run(new Shell(in, out, err, environment, any -> isTerminal), arguments);
         return new Result(status, out.toString(UTF_8), err.toString(UTF_8));
     }
-
 }

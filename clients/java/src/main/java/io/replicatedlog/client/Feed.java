@@ -66,7 +66,8 @@ public class Feed {
      */
     public CompletionStage<FeedPage> read(Bookmark from, Bookmark until, int limit, Level level) {
         Bookmark first = from.logId().isEmpty() ? new Bookmark(until.logId(), from.offset()) : from;
-        return reader.stage(page(first, limit, level).thenApply(page -> page.before(Math.max(from.offset(), until.offset()))));
+        return reader.stage(
+                page(first, limit, level).thenApply(page -> page.before(Math.max(from.offset(), until.offset()))));
     }
 
     /**
@@ -80,7 +81,9 @@ public class Feed {
         String query = "since=" + time + "&until=" + time + "&limit=1&level=" + committed(level);
         return reader.stage(reader.fetch(NodeRequest.read(Selection.WHOLE_LOG.path() + query, ""), reply -> {
             FeedPage page = ReplyJson.feedPage(reply, reply.logId(), false);
-            return page.next().offset() > page.start() ? page.next() : new Bookmark(reply.logId(), Bookmark.START.offset());
+            return page.next().offset() > page.start()
+                    ? page.next()
+                    : new Bookmark(reply.logId(), Bookmark.START.offset());
         }));
     }
 

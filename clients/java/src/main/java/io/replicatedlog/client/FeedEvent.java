@@ -1,7 +1,7 @@
 package io.replicatedlog.client;
 
-import java.util.Optional;
 import jakarta.json.JsonStructure;
+import java.util.Optional;
 
 /** An event that a follower of a {@link Feed} receives. */
 public sealed interface FeedEvent {
