@@ -1,5 +1,5 @@
 # The HTTP API for clients: the platform does not scan the resources (microprofile-config.properties), and OpenApiTest
-# compares them with this file. The testing API is not described; docs/node-api.yaml has the calls between nodes.
+# compares them with this file. The testing API is not described; node-api.yaml has the calls between nodes.
 openapi: 3.1.0
 info:
   title: Replicated Log

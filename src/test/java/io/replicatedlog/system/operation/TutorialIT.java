@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialIT {
 
     private static final int PORT = 18_920;
-    private static final int STEPS = 14;
+    private static final int STEPS = 11;
     private static final Pattern SESSION = Pattern.compile("```console\n(.*?)```", Pattern.DOTALL);
 
     /** The working directory, in place of the checkout. */

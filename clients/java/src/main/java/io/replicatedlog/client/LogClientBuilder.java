@@ -12,6 +12,7 @@ import javax.net.ssl.SSLContext;
 
 /**
  * The settings of a {@link LogClient}. Each setting has a default that fits the defaults of the nodes. Not thread-safe.
+ * The client ignores {@code name:password@} in a URL, and refuses any other {@code @}.
  */
 public final class LogClientBuilder {
 
@@ -57,7 +58,8 @@ public final class LogClientBuilder {
 
     /**
      * Sets the executor for callbacks and subscribers. Callbacks run in the order of the log. Both may block: the
-     * client's own work never depends on this executor. Default: daemon threads that end when idle.
+     * client's own work never depends on this executor. Default: daemon threads that end when idle. If the executor throws, the
+     * client logs a warning and uses its own threads. The executor must not discard a task silently.
      */
     public LogClientBuilder executor(Executor threads) {
         executor = threads;

@@ -5,6 +5,18 @@
  * <p>Published as a separate jar. Depends only on the JDK and Jakarta JSON Processing, not on the packages of the
  * server.
  *
+ * <p><b>How it keeps the order.</b> One request is under way at a time. Two would be faster, but the second could be stored
+ * first; the log would need sessions of producers. Each append keeps its idempotency key however often it is sent. If a node
+ * gives no answer, or a temporary error, the client asks the others at once, and that node again after up to 2 s. The
+ * client follows no redirect to the primary, because the name by which nodes know it may not exist where the client runs.
+ *
+ * <p>Up to 1,000 appends with keys or conditions are lines of one request. The client repeats the lines from the first one
+ * without an outcome on. A condition on the whole log ends its request, so conditions on streams are faster. If a node or a
+ * proxy does not know such requests, each append takes its own, and the client tries again every 2 s.
+ *
+ * <p><b>Behind a proxy that buffers events,</b> a follower logs a warning, and continues with reads that wait for entries. It
+ * then notices a cut, or a position beyond a replaced log, only once the log has an entry at that offset again.
+ *
  * <p>Start with {@link io.replicatedlog.client.LogClient}. Page: {@code docs/java-client.md}.
  */
 package io.replicatedlog.client;

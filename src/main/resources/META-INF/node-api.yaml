@@ -37,15 +37,15 @@ paths:
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Acknowledgement" }
-        "400": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "401": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "408": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "409": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "413": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "415": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "500": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "503": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "507": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
+        "400": { $ref: "openapi.yaml#/components/responses/problem" }
+        "401": { $ref: "openapi.yaml#/components/responses/problem" }
+        "408": { $ref: "openapi.yaml#/components/responses/problem" }
+        "409": { $ref: "openapi.yaml#/components/responses/problem" }
+        "413": { $ref: "openapi.yaml#/components/responses/problem" }
+        "415": { $ref: "openapi.yaml#/components/responses/problem" }
+        "500": { $ref: "openapi.yaml#/components/responses/problem" }
+        "503": { $ref: "openapi.yaml#/components/responses/problem" }
+        "507": { $ref: "openapi.yaml#/components/responses/problem" }
 
   /api/v1/internal/promise:
     post:
@@ -70,14 +70,14 @@ paths:
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Position" }
-        "400": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "401": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "408": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "409": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "413": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "415": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "500": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "503": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
+        "400": { $ref: "openapi.yaml#/components/responses/problem" }
+        "401": { $ref: "openapi.yaml#/components/responses/problem" }
+        "408": { $ref: "openapi.yaml#/components/responses/problem" }
+        "409": { $ref: "openapi.yaml#/components/responses/problem" }
+        "413": { $ref: "openapi.yaml#/components/responses/problem" }
+        "415": { $ref: "openapi.yaml#/components/responses/problem" }
+        "500": { $ref: "openapi.yaml#/components/responses/problem" }
+        "503": { $ref: "openapi.yaml#/components/responses/problem" }
 
   /api/v1/internal/question:
     post:
@@ -107,14 +107,14 @@ paths:
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Position" }
-        "400": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "401": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "408": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "409": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "413": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "415": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "500": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "503": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
+        "400": { $ref: "openapi.yaml#/components/responses/problem" }
+        "401": { $ref: "openapi.yaml#/components/responses/problem" }
+        "408": { $ref: "openapi.yaml#/components/responses/problem" }
+        "409": { $ref: "openapi.yaml#/components/responses/problem" }
+        "413": { $ref: "openapi.yaml#/components/responses/problem" }
+        "415": { $ref: "openapi.yaml#/components/responses/problem" }
+        "500": { $ref: "openapi.yaml#/components/responses/problem" }
+        "503": { $ref: "openapi.yaml#/components/responses/problem" }
 
   /api/v1/internal/stand:
     post:
@@ -138,14 +138,14 @@ paths:
           content:
             application/json:
               schema: { type: object }
-        "400": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "401": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "408": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "409": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "413": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "415": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "500": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "503": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
+        "400": { $ref: "openapi.yaml#/components/responses/problem" }
+        "401": { $ref: "openapi.yaml#/components/responses/problem" }
+        "408": { $ref: "openapi.yaml#/components/responses/problem" }
+        "409": { $ref: "openapi.yaml#/components/responses/problem" }
+        "413": { $ref: "openapi.yaml#/components/responses/problem" }
+        "415": { $ref: "openapi.yaml#/components/responses/problem" }
+        "500": { $ref: "openapi.yaml#/components/responses/problem" }
+        "503": { $ref: "openapi.yaml#/components/responses/problem" }
 
   /api/v1/internal/read-index:
     post:
@@ -162,10 +162,10 @@ paths:
           content:
             application/json:
               schema: { $ref: "#/components/schemas/ReadIndex" }
-        "401": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "429": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "500": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
-        "503": { $ref: "../src/main/resources/META-INF/openapi.yaml#/components/responses/problem" }
+        "401": { $ref: "openapi.yaml#/components/responses/problem" }
+        "429": { $ref: "openapi.yaml#/components/responses/problem" }
+        "500": { $ref: "openapi.yaml#/components/responses/problem" }
+        "503": { $ref: "openapi.yaml#/components/responses/problem" }
 
 components:
   securitySchemes:
