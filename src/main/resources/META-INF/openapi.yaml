@@ -1658,6 +1658,9 @@ components:
         failure:
           type: string
           description: What has failed, and what to do; absent while the storage works
+        full:
+          type: boolean
+          description: True from the first append that a full disk refuses, until there is room again; absent otherwise
 
     Problem:
       type: object

@@ -105,8 +105,9 @@ public record BackupSource(URI url, Optional<String> token, boolean isConfirmed)
     }
 
     private HttpURLConnection get(String path) throws IOException {
+        String prefix = url.getRawPath().replaceFirst("/api/v1/.*|/+$", ""); // of a proxy
         HttpURLConnection connection =
-                (HttpURLConnection) url.resolve(path).toURL().openConnection();
+                (HttpURLConnection) url.resolve(prefix + path).toURL().openConnection();
         connection.setConnectTimeout(TIMEOUT_MS);
         connection.setReadTimeout(TIMEOUT_MS);
         token.ifPresent(sent -> connection.setRequestProperty("Authorization", "Bearer " + sent));

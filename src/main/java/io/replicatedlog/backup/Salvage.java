@@ -47,19 +47,41 @@ public final class Salvage {
         Part part = new Part(UUID.randomUUID(), scan.start(), scan.startEpoch(), RecordFormat.VERSION);
         salvage.write(part.encode());
         salvage.content = Content.startingWith(part).withMark(Part.BEGIN_BYTES);
-        scan.read(salvage::add);
-        boolean endsInsideAppend = salvage.last != null && salvage.last.isContinued();
-        long end = Math.max(scan.knownEnd(), salvage.content.end() + (endsInsideAppend ? 1 : 0));
+        long[] ends = {scan.start(), scan.start()}; // of the last whole append, and of the last intact entry
+        scan.read(records -> {
+            Entry newest = records.headerAt(records.end() - 1);
+            ends[0] = newest.isContinued() ? newest.offset() - RecordFormat.index(newest.group()) : records.end();
+            ends[1] = records.end();
+        });
+        long knownEnd = scan.knownEnd();
+        boolean isTorn = ends[0] < ends[1] && ends[0] >= knownEnd; // by a crash, so that it was never acknowledged
+        long end = Math.max(knownEnd, isTorn ? ends[0] : ends[1] + (ends[0] < ends[1] ? 1 : 0));
+        scan.read(records -> salvage.add(records, end));
         salvage.fillBefore(new Entry(end, 0, 0, "", ""));
+        if (isTorn) {
+            salvage.lost.add("Left out, because its end is missing: the append at offset " + end);
+        }
         backup.write(Part.end(end, salvage.crc).array());
         backup.flush();
         return new Result(salvage.content.withMark(Part.END_BYTES), List.copyOf(salvage.lost));
     }
 
-    private void add(Records records) throws IOException {
-        if (records.epochAt(records.first()) >= content.lastEpoch()) { // otherwise left by an interrupted truncation
+    private void add(Records records, long end) throws IOException {
+        // A lower epoch was left by an interrupted truncation.
+        if (records.first() < end && records.epochAt(records.first()) >= content.lastEpoch()) {
             fillBefore(records.headerAt(records.first()));
-            append(records);
+            append(records.end() <= end ? records : before(records, end));
+        }
+    }
+
+    private static Records before(Records records, long end) throws IOException {
+        ByteBuffer bytes = records.bytes();
+        try {
+            return Records.parse(
+                    records.first(),
+                    bytes.limit(bytes.limit() - records.from(end).sizeInBytes()));
+        } catch (CorruptRecordException e) {
+            throw new IOException("The intact entries do not fit together at offset " + end, e);
         }
     }
 
@@ -69,7 +91,8 @@ public final class Salvage {
         if (from == next.offset()) {
             return;
         }
-        lost.add(from + 1 == next.offset() ? "offset " + from : "offsets " + from + " to " + (next.offset() - 1));
+        lost.add("Lost, and empty in the backup: "
+                + (from + 1 == next.offset() ? "offset " + from : "offsets " + from + " to " + (next.offset() - 1)));
         long firstOfNext = next.offset() - RecordFormat.index(next.group());
         for (long offset = from; offset < next.offset(); offset++) {
             boolean isOfNext = offset >= firstOfNext;

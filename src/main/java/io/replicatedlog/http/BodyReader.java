@@ -119,9 +119,12 @@ public final class BodyReader {
     public final class Lease {
         private final int[] held = {0};
 
-        /** @throws BadRequestProblem if that much is not free, or never will be */
-        public void add(long bytes) {
-            if (held[0] + bytes > heapBytes) {
+        /**
+         * @param bodyBytes the length of the body, which has its own part of the limit meanwhile
+         * @throws BadRequestProblem if that much is not free, or never will be
+         */
+        public void add(long bytes, int bodyBytes) {
+            if (held[0] + bytes + bodyBytes + Math.min(bodyBytes, MAX_BUFFER_BYTES) > heapBytes) {
                 throw new BadRequestProblem(
                         ProblemType.TOO_LARGE,
                         "This body needs more heap than this node reserves for bodies; split it");

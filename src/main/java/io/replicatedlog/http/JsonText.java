@@ -22,11 +22,16 @@ public final class JsonText {
                     .build())
             .build();
 
+    /** A factory keeps the names that its parsers have seen, which senders choose. This one keeps none, and cannot parse bytes. */
+    private static final JsonFactory TEXT_PARSERS = PARSERS.rebuild()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build();
+
     private JsonText() {}
 
     /** A parser of a part of a text in UTF-8, whose locations count from {@code from}. */
     public static JsonParser parser(byte[] text, int from, int until) throws IOException {
-        return PARSERS.createParser(text, from, until - from);
+        return PARSERS.copy().createParser(text, from, until - from); // the copy takes the names with it
     }
 
     /** Returns whether a text is one valid object or array, and nothing else. */
@@ -35,7 +40,7 @@ public final class JsonText {
         if (!start.startsWith("{") && !start.startsWith("[")) {
             return false;
         }
-        try (JsonParser parser = PARSERS.createParser(text)) {
+        try (JsonParser parser = TEXT_PARSERS.createParser(text)) {
             JsonToken first = parser.nextToken();
             return first != null
                     && first.isStructStart()

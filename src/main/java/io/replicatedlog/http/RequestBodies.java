@@ -72,8 +72,7 @@ public class RequestBodies {
 
     /** As {@link #read}, with another limit, for a parser that takes the heap for its results from a {@link #lease}. */
     public <T> CompletionStage<T> read(InputStream body, int maxBytes, Function<byte[], T> parse) throws IOException {
-        return read(
-                () -> clients.read(body, maxBytes, new BodyReader.Cost(length -> length, all -> all.length), parse));
+        return read(() -> clients.read(body, maxBytes, BodyReader.Cost.NONE, parse));
     }
 
     /** An empty share of the heap for clients' bodies. */

@@ -2,9 +2,11 @@ package io.replicatedlog.log;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.NonWritableChannelException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -69,11 +71,25 @@ public final class DirectoryScan {
                 OptionalLong nextFirst = following == null ? OptionalLong.empty() : OptionalLong.of(following);
                 new DamagedSegment(file, first, nextFirst, content(Segment.indexName(first))).readAll(records -> {
                     if (records.end() > next[0]) {
-                        reader.read(records.from(Math.max(records.first(), next[0])));
+                        pass(records.from(Math.max(records.first(), next[0])), reader);
                         next[0] = records.end();
                     }
                 });
+            } catch (UncheckedIOException ofReader) {
+                throw ofReader.getCause();
+            } catch (AccessDeniedException e) {
+                throw e; // no damage: the operator can correct it
+            } catch (IOException expected) {
+                // The rest of this file is lost, and the reader sees the gap.
             }
+        }
+    }
+
+    private static void pass(Records records, Reader reader) {
+        try {
+            reader.read(records);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

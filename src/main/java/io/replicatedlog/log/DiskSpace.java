@@ -20,7 +20,7 @@ final class DiskSpace {
 
     private final Disk disk;
     private final long reserve;
-    private boolean isFull;
+    private volatile boolean isFull;
     private int forces;
 
     /**

@@ -45,6 +45,11 @@ public interface Log {
     /** The size in bytes of all records from the start to the end. Constant time. */
     long sizeInBytes();
 
+    /** Returns whether the disk has refused an append, and still has too little free space. May query the disk. */
+    default boolean isFull() {
+        return false;
+    }
+
     /**
      * The number of times that the storage was reopened or reset. Entries that were appended before the last time and
      * not forced may be lost.

@@ -125,6 +125,15 @@ public final class SegmentedLog implements Log, AutoCloseable {
     }
 
     @Override
+    public boolean isFull() {
+        try {
+            return files.diskSpace().isFull() && files.diskSpace().isShort();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    @Override
     public long incarnation() {
         return files.incarnation();
     }

@@ -58,18 +58,37 @@ class SalvageTest {
     }
 
     @Test
-    void shouldKeepTheOffsetsAroundAMissingFileAndACutEndAndLeaveOutWhatIsTrimmed() throws IOException {
+    void shouldKeepTheOffsetsAroundAnUnreadableFileAndACutEndAndLeaveOutWhatIsTrimmed() throws IOException {
         write(new Random(1), 3);
         List<Path> files = segments();
         Files.delete(files.get(1));
+        Files.createDirectory(files.get(1));
         Path last = files.get(files.size() - 1);
         Files.write(last, Arrays.copyOf(Files.readAllBytes(last), (int) Files.size(last) - 1));
         long end = written.get(written.size() - 1).offset() + 1;
 
         assertThat(salvage())
                 .containsExactly(
-                        "offsets " + first(files.get(1)) + " to " + (first(files.get(2)) - 1), "offset " + (end - 1));
+                        "Lost, and empty in the backup: offsets " + first(files.get(1)) + " to "
+                                + (first(files.get(2)) - 1),
+                        "Lost, and empty in the backup: offset " + (end - 1));
         assertThat(salvaged).hasSameSizeAs(written).startsWith(written.get(0));
+    }
+
+    @Test
+    void shouldLeaveOutAnAppendThatACrashHasTorn() throws IOException {
+        data = Files.createTempDirectory(folder, "data");
+        try (Disk disk = new DirectoryDisk(data);
+                SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1024, 0))) {
+            log.append(1, 0, new byte[0], List.of("whole".getBytes(UTF_8)));
+            log.append(1, 0, new byte[0], List.of("debit".getBytes(UTF_8), "credit".getBytes(UTF_8)));
+        }
+        Files.deleteIfExists(data.resolve("durable"));
+        Path file = segments().get(0);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 1));
+
+        assertThat(salvage()).containsExactly("Left out, because its end is missing: the append at offset 1");
+        assertThat(salvaged).extracting(Entry::message).containsExactly("whole");
     }
 
     @Test

@@ -69,8 +69,8 @@ public final class ClusterDocuments {
     public record MemberChangeDocument(String at, URI url, String state) {}
 
     /** The storage of a node. */
-    @JsonbPropertyOrder({"kind", "durable", "failure"})
-    public record StorageDocument(String kind, long durable, String failure) {}
+    @JsonbPropertyOrder({"kind", "durable", "failure", "full"})
+    public record StorageDocument(String kind, long durable, String failure, Boolean full) {}
 
     /** The number of healthy nodes, and the number that appends require. */
     @JsonbPropertyOrder({"required", "healthy"})

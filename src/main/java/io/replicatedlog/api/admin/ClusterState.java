@@ -204,6 +204,7 @@ class ClusterState {
 
     private StorageDocument storage() {
         String kind = config.storage().directory().isPresent() ? "file" : "memory";
-        return new StorageDocument(kind, stored.durable(), storage.failure().orElse(null));
+        return new StorageDocument(
+                kind, stored.durable(), storage.failure().orElse(null), stored.isFull() ? Boolean.TRUE : null);
     }
 }

@@ -106,7 +106,9 @@ class SecondaryAppends {
         Map<String, List<String>> headers = Map.of(
                 HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON),
                 HttpHeaders.AUTHORIZATION, authorization,
-                AppendParameters.IDEMPOTENCY_KEY, List.of(AppendCondition.quoted(key)));
+                // Earlier releases know no escapes in quotes.
+                AppendParameters.IDEMPOTENCY_KEY,
+                        List.of(key.contains(" ") || key.contains("\"") ? AppendCondition.quoted(key) : key));
         return primary(false).isEmpty()
                 ? noPrimary()
                 : forwarder.append(
@@ -177,6 +179,12 @@ class SecondaryAppends {
                         || json.contains("\"expect\"")
                         || json.contains("\\u"))) {
             return Optional.empty(); // the members might contradict the URL
+        }
+        boolean mayBeRefused = members.contains("\"key\"")
+                || members.contains("\"expect")
+                || !read.streams().expected().isEmpty();
+        if (mayBeRefused && read.w().nodes() > nodes / 2 + 1) {
+            return Optional.empty(); // its refusal would wait with its neighbours for a node that is down
         }
         String line = json.substring(0, json.lastIndexOf('}')) + members + '}';
         return Optional.of(new SharedAppend(

@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
+import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -27,7 +28,7 @@ final class BodyText {
     private BodyText() {}
 
     /**
-     * A byte-order mark wins over the declared charset. Text that should be UTF-8 and is not is read as Latin-1, which loses
+     * A byte-order mark wins over the declared charset. A line that should be UTF-8 and is not is read as Latin-1, which loses
      * no byte.
      *
      * @param declared {@code null} for none
@@ -40,7 +41,7 @@ final class BodyText {
         }
         int mark = JsonBody.markLength(ByteBuffer.wrap(body));
         Charset charset = mark > 0 ? UTF_8 : charset(body, declared);
-        int invalid = firstInvalid(body, charset);
+        int invalid = firstInvalid(ByteBuffer.wrap(body), charset);
         if (charset.equals(UTF_8)) {
             refuseUnmarkedUtf16(body);
             if (invalid < 0 && mark == 0) {
@@ -50,8 +51,25 @@ final class BodyText {
             throw refusal("Byte " + (invalid + 1) + " of the body is not valid " + charset.name());
         }
         heap.accept((long) COPIES * body.length);
-        String text = new String(body, mark, body.length - mark, invalid < 0 ? charset : ISO_8859_1);
-        return JsonBody.utf8(text);
+        return invalid < 0 ? JsonBody.utf8(new String(body, mark, body.length - mark, charset)) : mend(body, mark);
+    }
+
+    /** Converts the lines that are not UTF-8. A batch has lines of several programs, so the others must not change. */
+    private static byte[] mend(byte[] body, int start) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream(body.length);
+        for (int from = start; from < body.length; ) {
+            int until = from + 1;
+            while (until < body.length && body[until - 1] != '\n') {
+                until++;
+            }
+            if (firstInvalid(ByteBuffer.wrap(body, from, until - from), UTF_8) < 0) {
+                text.write(body, from, until - from);
+            } else {
+                text.writeBytes(new String(body, from, until - from, ISO_8859_1).getBytes(UTF_8));
+            }
+            from = until;
+        }
+        return text.toByteArray();
     }
 
     private static Charset charset(byte[] body, String declared) {
@@ -83,10 +101,9 @@ final class BodyText {
     }
 
     /** The position of the first byte that is not text; -1 if there is none. */
-    private static int firstInvalid(byte[] body, Charset charset) {
+    private static int firstInvalid(ByteBuffer in, Charset charset) {
         CharsetDecoder decoder = charset.newDecoder();
-        ByteBuffer in = ByteBuffer.wrap(body);
-        CharBuffer window = CharBuffer.allocate(Math.min(body.length + 2, WINDOW_CHARS));
+        CharBuffer window = CharBuffer.allocate(Math.min(in.remaining() + 2, WINDOW_CHARS));
         CoderResult result;
         do {
             result = decoder.decode(in, window.clear(), true);

@@ -103,7 +103,7 @@ final class Delivery {
                         && response.getEntity() instanceof ShortBody;
         if (mayPass && clock.nowMs() - failedMs < PATIENCE_MS) {
             scheduler.after(PAUSE_MS, this::send);
-        } else if (done > 0 || isInDoubt) {
+        } else if ((done > 0 || isInDoubt) && !ProblemType.KEY_REUSED.uri().equals(json.getString("type", ""))) {
             answer.complete(Problem.response(
                     ProblemType.OUTCOME_UNKNOWN,
                     events + " events are stored, and more may be: "

@@ -45,7 +45,7 @@ record EventFormat(MediaType type, boolean splitsLines, Optional<CloudEvent> clo
                     "Events are JSON or text; send a Content-Type such as application/json or text/plain");
         }
         byte[] text = text(body, heap);
-        if (isJson() || JsonEvents.areObjects(text)) {
+        if (isJson() || JsonEvents.areObjects(text, !splitsLines)) {
             JsonEvents.split(text, sink);
         } else if (splitsLines) {
             splitLines(text, sink);

@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -136,11 +137,12 @@ public class IngestResource {
 
     private CompletionStage<Decoded> decode(
             InputStream body, EventFormat format, String members, BodyReader.Lease heap) {
-        heap.add(REQUEST_BYTES);
+        heap.add(REQUEST_BYTES, 0);
         try {
             return bodies.read(body, MAX_BYTES, bytes -> {
-                AppendBodies collected = new AppendBodies(config.bounds(), members, heap::add);
-                Optional<String> id = format.decode(bytes, collected, heap::add);
+                LongConsumer reserve = more -> heap.add(more, bytes.length);
+                AppendBodies collected = new AppendBodies(config.bounds(), members, reserve);
+                Optional<String> id = format.decode(bytes, collected, reserve);
                 return new Decoded(collected.finish(), id);
             });
         } catch (IOException e) {

@@ -47,18 +47,29 @@ final class JsonEvents {
         read(text, 0, text.length, events -> events.split(sink));
     }
 
-    /** Returns whether a text has JSON objects, and nothing else. */
-    static boolean areObjects(byte[] text) {
+    /**
+     * Returns whether a text has JSON objects, and nothing else.
+     *
+     * @param refusesDamage whether whole objects before a line with a broken one are damaged JSON lines, and no text
+     */
+    static boolean areObjects(byte[] text, boolean refusesDamage) {
+        boolean[] isInLaterLine = {false};
         try {
             return read(text, 0, text.length, events -> {
                 JsonToken next = events.parser.nextToken();
                 boolean hasOne = next != null;
-                while (next == JsonToken.START_OBJECT) {
-                    next = events.parser.skipChildren().nextToken();
+                for (boolean isFirst = true; next == JsonToken.START_OBJECT; isFirst = false) {
+                    isInLaterLine[0] = !isFirst && text[events.start() - 1] == '\n';
+                    events.parser.skipChildren();
+                    isInLaterLine[0] = false;
+                    next = events.parser.nextToken();
                 }
                 return hasOne && next == null;
             });
         } catch (BadRequestProblem e) {
+            if (refusesDamage && isInLaterLine[0]) {
+                throw e;
+            }
             return false;
         }
     }

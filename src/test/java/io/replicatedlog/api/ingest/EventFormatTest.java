@@ -84,6 +84,7 @@ class EventFormatTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
             application/json         | {"a":1}~{"b":        | cut off at line 2
+            text/plain               | {"a":1}~{"b":        | cut off at line 2
             application/json         | [1,2                 | cut off at line 1
             application/json         | {"a":"text           | cut off at line 1
             application/json         | {"a":1}~~{b:2}       | Invalid JSON at line 3, column 2
@@ -93,6 +94,13 @@ class EventFormatTest {
             """)
     void shouldNameTheCauseAndThePlaceOfARefusal(String type, String body, String cause) {
         assertRefused(type, lines(body).getBytes(UTF_8), cause);
+    }
+
+    @Test
+    void shouldNotLetOneBadLineChangeTheOthers() {
+        byte[] body = "{\"a\":\"Zo\u00c3\u00ab\"}\n{\"cut\":\"Zo\u00c3".getBytes(ISO_8859_1);
+
+        assertThat(decode("text/plain", null, true, body)).containsExactly("{\"a\":\"Zoë\"}", "{\"cut\":\"Zo\u00c3");
     }
 
     @Test

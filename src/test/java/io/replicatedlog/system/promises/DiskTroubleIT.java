@@ -54,6 +54,8 @@ class DiskTroubleIT {
             }
 
             assertThat(answer.status()).isEqualTo(507);
+            assertThat(primary.cluster().getJsonObject("storage").getBoolean("full"))
+                    .isTrue();
             assertThat(answer.problem()).isEqualTo("log-full");
             assertThat(answer.json().getString("appended")).isEqualTo("no");
             assertThat(answer.json().getString("detail")).contains("free disk space");
@@ -63,6 +65,7 @@ class DiskTroubleIT {
             assertThat(primary.get("/health/live").status()).isEqualTo(200);
 
             Files.delete(filler);
+            assertThat(primary.cluster().getJsonObject("storage")).doesNotContainKey("full");
 
             assertThat(primary.append("after", 1).offset()).isEqualTo(end);
             node.kill();

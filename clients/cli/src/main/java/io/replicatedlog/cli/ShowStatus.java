@@ -51,7 +51,7 @@ final class ShowStatus implements Callable<Integer> {
         return 0;
     }
 
-    /** The state of the primary; of another node if the primary cannot be reached from here. */
+    /** The state of the primary; of another node if that one cannot tell it. */
     private AdminCalls.Answer best(AdminCalls calls) {
         List<AdminCalls.Answer> answers = calls.states(ShowStatus::acceptsAppends);
         AdminCalls.Answer newest = answers.stream()
@@ -60,26 +60,25 @@ final class ShowStatus implements Callable<Integer> {
                                 (AdminCalls.Answer answer) -> answer.body().getInt("epoch", 0))
                         .thenComparing(ShowStatus::isPrimary))
                 .orElseThrow(() -> new CommandFailure(AdminCalls.cause(answers)));
-        String primary = newest.body().getString("primary", "");
-        // A token that was sent with TLS is not sent without.
-        boolean isUnasked = !isPrimary(newest)
-                && primary.startsWith(newest.node().startsWith("https:") ? "https:" : "http")
-                && !connection.urls().contains(primary);
-        if (!isUnasked) {
+        if (isPrimary(newest)) {
             return newest;
         }
-        AdminCalls.Answer named = calls.get(primary, AdminCalls.CLUSTER).join();
-        return isPrimary(named) && text(named.body(), "logId").equals(text(newest.body(), "logId")) ? named : newest;
+        AdminCalls.Answer forwarded =
+                calls.get(newest.node(), AdminCalls.CLUSTER + "/primary").join();
+        return isPrimary(forwarded) ? forwarded : newest;
     }
 
     private static Optional<String> obstacle(AdminCalls calls, AdminCalls.Answer best) {
         if (acceptsAppends(best)) {
             return Optional.empty();
         }
+        if (isPrimary(best) && isFull(best.body())) {
+            return Optional.of("the disk of the primary is full");
+        }
         if (isPrimary(best) || best.body().containsKey("readOnlyReason")) {
             return Optional.of(text(best.body(), "readOnlyReason"));
         }
-        // Such a read succeeds only with a primary that a majority follows.
+        // The node may be of an earlier release. Such a read succeeds only with a primary that a majority follows.
         return Optional.of(calls.get(best.node(), CONFIRMED_READ).join())
                 .filter(read -> !read.isSuccess())
                 .map(AdminCalls.Answer::cause);
@@ -90,7 +89,11 @@ final class ShowStatus implements Callable<Integer> {
     }
 
     private static boolean acceptsAppends(AdminCalls.Answer answer) {
-        return isPrimary(answer) && answer.body().getString("mode", "").equals("READ_WRITE");
+        return isPrimary(answer) && answer.body().getString("mode", "").equals("READ_WRITE") && !isFull(answer.body());
+    }
+
+    private static boolean isFull(JsonObject state) {
+        return state.get("storage") instanceof JsonObject storage && storage.getBoolean("full", false);
     }
 
     private static Table table(JsonObject state) {

@@ -233,17 +233,22 @@ class ProgramTest {
     }
 
     @Test
-    void shouldShowTheStatusOfThePrimaryThatASecondaryNames() {
-        try (StubNode primary = new StubNode().on("/cluster", 200, PRIMARY)) {
-            node.on("/cluster", 200, secondary(primary.url(), 0));
+    void shouldShowTheStatusOfThePrimaryThroughASecondary() {
+        node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 200, PRIMARY);
 
-            assertThat(run("status")).isEqualTo(new Result(0, """
-                    NODE      ROLE     HEALTH     END  LAG  PROBLEM
-                    http://a  primary  healthy    9    -
-                    http://b  learner  unhealthy  4    5    refused
-                    Log L, epoch 2: start 0, committed 9
-                    """, ""));
-        }
+        assertThat(run("status")).isEqualTo(new Result(0, """
+                NODE      ROLE     HEALTH     END  LAG  PROBLEM
+                http://a  primary  healthy    9    -
+                http://b  learner  unhealthy  4    5    refused
+                Log L, epoch 2: start 0, committed 9
+                """, ""));
+    }
+
+    @Test
+    void shouldFailTheStatusWithAFullDisk() {
+        node.on("/cluster", 200, PRIMARY.replace("'epoch'", "'storage':{'full':true},'epoch'"));
+
+        assertFailure(run("status"), "the disk of the primary is full");
     }
 
     @Test
@@ -257,15 +262,14 @@ class ProgramTest {
     }
 
     @Test
-    void shouldTestTheMajorityIfThePrimaryCannotBeReached() {
-        try (StubNode unreachable = new StubNode()) {
-            node.on("/cluster", 200, secondary(unreachable.url(), 0))
-                    .on("/entries", 200, "{}")
-                    .on("/entries", 503, "{'detail':'No majority'}");
+    void shouldTestTheMajorityAtASecondaryOfAnEarlierRelease() {
+        node.on("/cluster", 200, secondary("http://a", 0))
+                .on("/cluster/primary", 405, "{}")
+                .on("/entries", 200, "{}")
+                .on("/entries", 503, "{'detail':'No majority'}");
 
-            assertThat(run("status").status()).isZero();
-            assertFailure(run("status"), "No majority");
-        }
+        assertThat(run("status").status()).isZero();
+        assertFailure(run("status"), "No majority");
     }
 
     @Test

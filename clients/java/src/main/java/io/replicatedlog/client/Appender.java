@@ -24,6 +24,9 @@ final class Appender {
 
     private static final String ENDED = "An earlier append failed, and the client accepts no appends after a failure";
 
+    /** The longest time for which {@link #ready} waits for callbacks. */
+    private static final long CALLBACK_PATIENCE_MS = 100;
+
     /** The longest time for which a request waits for the threads that the last answer has woken. */
     private static final long GATHER_MS = 1;
 
@@ -161,7 +164,14 @@ final class Appender {
         }
         Stage<Void> now = new Stage<>(completions.callbacks());
         now.complete(null);
-        return now.thenCompose(turn -> permit());
+        CompletableFuture<Void> ready = now.thenCompose(turn -> permit());
+        // The caller may occupy the only thread on which the callbacks can run.
+        nodes.time().after(CALLBACK_PATIENCE_MS, () -> {
+            if (!ready.isDone()) {
+                permit().thenRun(() -> ready.complete(null));
+            }
+        });
+        return ready;
     }
 
     private synchronized CompletableFuture<Void> permit() {

@@ -239,7 +239,7 @@ public class LogClient implements AutoCloseable {
      * }</pre>
      *
      * <p>The stage also waits while the pending appends would need more than a quarter of the
-     * {@linkplain LogClientBuilder#timeout time-out} at the current speed of the log, and while the limit's number of callbacks wait.
+     * {@linkplain LogClientBuilder#timeout time-out} at the current speed of the log, and for up to 100 ms while the limit's number of callbacks wait.
      *
      * @return already complete if the client is below its limits; otherwise completes as soon as it is
      */

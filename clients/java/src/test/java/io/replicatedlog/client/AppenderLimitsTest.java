@@ -77,6 +77,10 @@ class AppenderLimitsTest extends AppenderFixture {
         }
         CompletableFuture<Void> ready = appender.ready();
         assertThat(ready).isNotDone();
+        nodes.advance(100);
+        assertThat(ready).as("a caller on the executor's only thread").isCompleted();
+        ready = appender.ready();
+        assertThat(ready).isNotDone();
 
         application.remove().run();
 

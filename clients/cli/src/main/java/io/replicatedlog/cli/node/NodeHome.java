@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,7 @@ import java.util.zip.ZipFile;
 final class NodeHome implements AutoCloseable {
 
     private static final String SERVER = "wlp/";
+    private static final String KEY_STORES = SERVER + "usr/servers/replicated-log/resources/security";
 
     private final Path directory;
     private final FileChannel lock;
@@ -48,9 +50,9 @@ final class NodeHome implements AutoCloseable {
                 ? environment.getOrDefault("HTTPS_PORT", "8443")
                 : environment.getOrDefault("HTTP_PORT", "8080");
         String name = "node-" + port.replaceAll("\\D", "");
-        Optional<NodeHome> free = lock(root.resolve(name), false);
+        Optional<NodeHome> free = lock(createPrivate(root.resolve(name)), false);
         for (int number = 2; free.isEmpty(); number++) {
-            free = lock(root.resolve(name + "-" + number), false);
+            free = lock(createPrivate(root.resolve(name + "-" + number)), false);
         }
         return free.get();
     }
@@ -62,19 +64,28 @@ final class NodeHome implements AutoCloseable {
         if (home.isAbsolute() && Files.isDirectory(home) && Files.isWritable(home)) {
             return home.resolve(".replicated-log");
         }
-        // Another user could have created this name, to have its own programs run.
-        Path probe = Files.createTempFile(temporary, "replicated-log", null);
+        return createPrivate(temporary.resolve("replicated-log-" + user(temporary)));
+    }
+
+    /** Another user could have created this name, to have its own programs run. */
+    private static Path createPrivate(Path directory) throws IOException {
+        Files.createDirectories(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        if (!user(directory).equals(Files.getAttribute(directory, "unix:uid", LinkOption.NOFOLLOW_LINKS))
+                || PosixFilePermissions.toString(Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS))
+                                .indexOf('w', 3)
+                        >= 0) {
+            throw new IOException(directory + " is open to another user");
+        }
+        return directory;
+    }
+
+    /** The id of this process's user, as the owner of a new file shows it. */
+    private static Object user(Path directory) throws IOException {
+        Path probe = Files.createTempFile(directory, "replicated-log", null);
         Object user = Files.getAttribute(probe, "unix:uid");
         Files.delete(probe);
-        Path root = temporary.resolve("replicated-log-" + user);
-        Files.createDirectories(
-                root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        if (!user.equals(Files.getAttribute(root, "unix:uid", LinkOption.NOFOLLOW_LINKS))
-                || !PosixFilePermissions.toString(Files.getPosixFilePermissions(root, LinkOption.NOFOLLOW_LINKS))
-                        .endsWith("------")) {
-            throw new IOException(root + " is open to another user");
-        }
-        return root;
+        return user;
     }
 
     private static Optional<NodeHome> lock(Path directory, boolean isOperators) throws IOException {
@@ -94,6 +105,22 @@ final class NodeHome implements AutoCloseable {
 
     Path script() {
         return directory.resolve(SERVER + "bin/server");
+    }
+
+    /** Writes a file of arguments for Java. Unlike a command line, other users cannot read it. */
+    Path writeArguments(List<String> arguments) throws IOException {
+        Path file = directory.resolve("java-arguments");
+        Files.deleteIfExists(file);
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        return Files.write(
+                file,
+                arguments.stream()
+                        .map(argument -> '"'
+                                + argument.replace("\\", "\\\\")
+                                        .replace("\"", "\\\"")
+                                        .replace("\n", "\\n")
+                                + '"')
+                        .toList());
     }
 
     /** The directory for the server's own output; empty for its default. */
@@ -118,7 +145,7 @@ final class NodeHome implements AutoCloseable {
         if (!isOperators) {
             try (Stream<Path> files = Files.walk(directory.resolve(SERVER))) {
                 for (Path file : files.filter(Files::isRegularFile)
-                        .filter(file -> !wanted.contains(file))
+                        .filter(file -> !wanted.contains(file) && !file.startsWith(directory.resolve(KEY_STORES)))
                         .toList()) {
                     Files.delete(file);
                 }

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs the server as a child process that lives and ends with this one. The server needs a process of its own, because
@@ -75,7 +76,7 @@ public final class NodeProcess {
     }
 
     private synchronized Process start(NodeHome home) throws IOException {
-        String options = options(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        String options = options(ManagementFactory.getRuntimeMXBean().getInputArguments(), home);
         ProcessBuilder builder = new ProcessBuilder(
                         "/bin/sh", "-c", SCRIPT, "replicated-log", home.script().toString(), options)
                 .inheritIO()
@@ -87,12 +88,17 @@ public final class NodeProcess {
         return server;
     }
 
-    /** The options of this process that count for the server, quoted for a shell. Two processes cannot share a port. */
-    static String options(List<String> given) {
-        return given.stream()
-                .filter(option -> option.startsWith("-D") || option.startsWith("-X"))
-                .filter(option ->
-                        !option.startsWith("-Dcom.sun.management.jmxremote") && !option.startsWith("-Xrunjdwp"))
+    /**
+     * The options of this process that count for the server, quoted for a shell. Two processes cannot share a port. Properties may
+     * be secrets from the environment, so they go into a file.
+     */
+    private static String options(List<String> given, NodeHome home) throws IOException {
+        Path properties = home.writeArguments(given.stream()
+                .filter(option -> option.startsWith("-D") && !option.startsWith("-Dcom.sun.management.jmxremote"))
+                .toList());
+        return Stream.concat(
+                        Stream.of("@" + properties),
+                        given.stream().filter(option -> option.startsWith("-X") && !option.startsWith("-Xrunjdwp")))
                 .map(option -> "'" + option.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
     }

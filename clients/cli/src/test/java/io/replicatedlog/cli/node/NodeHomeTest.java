@@ -56,6 +56,25 @@ class NodeHomeTest {
                 .hasMessageContaining("open to another user");
     }
 
+    @Test
+    void shouldRefuseADirectoryOfOthersBelowAnyRoot() throws IOException {
+        Files.setPosixFilePermissions(
+                Files.createDirectory(folder.resolve("node-8080")), PosixFilePermissions.fromString("rwxrwxrwx"));
+
+        assertThatThrownBy(() -> NodeHome.claim(Map.of("WLP_JAR_EXTRACT_ROOT", folder.toString()), NO_HOME, folder))
+                .hasMessageContaining("open to another user");
+    }
+
+    @Test
+    void shouldKeepKeyStoresInTheirDefaultPlace() throws IOException {
+        String store = "wlp/usr/servers/replicated-log/resources/security/keystore.p12";
+        unpack(Map.of(), Map.of(store, "key"));
+
+        unpack(Map.of(), Map.of("wlp/new", "1"));
+
+        assertThat(folder.resolve(".replicated-log/node-8080").resolve(store)).hasContent("key");
+    }
+
     private void unpack(Map<String, String> environment, Map<String, String> files) throws IOException {
         Path jar = folder.resolve("program.jar");
         try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(jar))) {
