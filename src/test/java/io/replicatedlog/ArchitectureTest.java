@@ -14,7 +14,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -47,24 +46,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which packages may use each other, what the classes of a node may depend on, and which names no class has. */
-@AnalyzeClasses(
-        packages = "io.replicatedlog",
-        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NotTheCommands.class})
+@AnalyzeClasses(packages = "io.replicatedlog", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
-
-    /** The commands are a program of their own, which these tests have on their class path only to run it. */
-    static final class NotTheCommands implements ImportOption {
-        @Override
-        public boolean includes(Location location) {
-            return !location.contains("/io/replicatedlog/cli/");
-        }
-    }
 
     private static final String ROOT = "io.replicatedlog.";
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(new NotTheCommands())
             .importPackages("io.replicatedlog");
 
     /** The package that holds the others. */

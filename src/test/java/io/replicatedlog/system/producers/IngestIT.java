@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.cli.Main;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -195,8 +194,8 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     /** Runs {@code replicated-log}. */
     private static String command(String... arguments) {
         return Program.java(
-                        System.getProperty("java.class.path"),
-                        Stream.concat(Stream.of(Main.class.getName()), Stream.of(arguments))
+                        "target/replicated-log.jar",
+                        Stream.concat(Stream.of("io.replicatedlog.cli.Main"), Stream.of(arguments))
                                 .toArray(String[]::new))
                 .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
                 .output();
