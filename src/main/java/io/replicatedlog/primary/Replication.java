@@ -317,6 +317,9 @@ public final class Replication implements SecondaryReplicator.Listener {
             node.moved().run();
         }
         log.upgradeRecords();
+        if (node.readOnlyMode().isFor(Cause.RECOVERY)) {
+            judgeQuorum(); // before the recovery ends: otherwise a new primary reports a lost quorum for a moment
+        }
         if (log.isEstablished() && node.readOnlyMode().leave(Cause.RECOVERY)) { // appends are accepted from here on
             log.currentEpoch().ifPresent(node.established());
         }

@@ -62,6 +62,20 @@ class PrimaryRoleTest {
     }
 
     @Test
+    void shouldReportNoLostQuorumWhenItsEpochIsEstablished() {
+        node.winsElection();
+
+        node.second.acknowledges(2);
+        node.passes(0);
+
+        assertThat(lines.all())
+                .filteredOn(line -> line.startsWith("Primary established"))
+                .singleElement()
+                .asString()
+                .endsWith("accepting appends");
+    }
+
+    @Test
     void shouldReportTheRiskIfAnOperatorAllowedTooFewVotes() {
         node = new SampleNode(Configured.PLAIN.allows(0)).holding("a").started();
 
