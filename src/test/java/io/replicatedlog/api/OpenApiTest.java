@@ -12,6 +12,8 @@ import io.replicatedlog.api.Operations.Operation;
 import io.replicatedlog.api.admin.ClusterDocuments;
 import io.replicatedlog.api.admin.MemberNodes;
 import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.ingest.IngestRefusals;
+import io.replicatedlog.api.ingest.IngestResource;
 import io.replicatedlog.api.peer.ReplicateRequest;
 import io.replicatedlog.api.read.EntriesResource;
 import io.replicatedlog.api.read.StreamsResource;
@@ -97,6 +99,12 @@ class OpenApiTest {
                         OPERATIONS.stream().map(Operation::name).toList());
     }
 
+    @Test
+    void shouldGiveEachOperationOfClientsItsOwnId() {
+        assertThat(ApiDescription.operations().map(one -> one.description().getString("operationId")))
+                .doesNotHaveDuplicates();
+    }
+
     @ParameterizedTest
     @MethodSource("operations")
     void shouldHaveASummaryAndTagsOfEachOperation(Operation operation) {
@@ -144,8 +152,12 @@ class OpenApiTest {
                 .collect(toCollection(TreeSet::new));
 
         assertThat(problems)
-                .isEqualTo(
-                        operation.problems().stream().map(ProblemType::status).collect(toCollection(TreeSet::new)));
+                .isEqualTo(operation.problems().stream()
+                        .map(ProblemType::status)
+                        .map(status -> operation.resource() == IngestResource.class
+                                ? IngestRefusals.forSenders(status)
+                                : status)
+                        .collect(toCollection(TreeSet::new)));
         assertThat(responses).containsKey("200");
     }
 
@@ -188,6 +200,7 @@ class OpenApiTest {
 
             assertThat(schema(name).getJsonObject("properties").keySet())
                     .as(name)
+                    .filteredOn(member -> !"data".equals(member)) // only where several entries are read
                     .containsExactlyElementsOf(
                             Stream.of(members).map(RecordComponent::getName).toList());
             assertThat(strings(schema(name).getJsonArray("required"))).as(name).containsAll(always);

@@ -5,10 +5,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.replicatedlog.api.Signatures;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.system.fixture.ApiDescription;
 import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.Path;
-import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -127,7 +126,9 @@ class HttpApiTest {
         if (alternatives.isEmpty()) {
             lines.add(where + ": " + resolved.get("type"));
         }
-        list(resolved, "required").forEach(name -> lines.add(where + "." + name + " is always there"));
+        Stream.of("required", "x-required-by-default")
+                .flatMap(kind -> list(resolved, kind).stream())
+                .forEach(name -> lines.add(where + "." + name + " is always there"));
         member(resolved, "properties").forEach((name, property) -> answered(where + "." + name, property));
         if (resolved.containsKey("items")) {
             answered(where + "[]", resolved.get("items"));
@@ -141,6 +142,7 @@ class HttpApiTest {
         if (resolved.containsKey("type")) {
             lines.add(where + " takes " + resolved.get("type"));
         }
+        list(resolved, "x-words").forEach(word -> lines.add(where + " takes string"));
         list(resolved, "enum").forEach(value -> lines.add(where + " takes " + value));
         if (resolved.containsKey("properties")) {
             lines.add(where + " needs " + new TreeSet<>(list(resolved, "required")));
@@ -178,10 +180,6 @@ class HttpApiTest {
     }
 
     private static Map<String, Object> read() {
-        try (InputStream yaml = HttpApiTest.class.getResourceAsStream("/META-INF/openapi.yaml")) {
-            return new Yaml().load(yaml);
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
+        return new Yaml().load(ApiDescription.DOCUMENT.toString());
     }
 }

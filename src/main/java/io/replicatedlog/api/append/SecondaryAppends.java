@@ -101,6 +101,24 @@ class SecondaryAppends {
                 bytes -> members.flatMap(more -> shared(bytes, more, hasStream, authorization)));
     }
 
+    /** Sends the JSON of an append to the primary. */
+    CompletionStage<Response> forward(byte[] json, String key, List<String> authorization, Client client) {
+        Map<String, List<String>> headers = Map.of(
+                HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON),
+                HttpHeaders.AUTHORIZATION, authorization,
+                // Earlier releases know no escapes in quotes.
+                AppendParameters.IDEMPOTENCY_KEY,
+                        List.of(key.contains(" ") || key.contains("\"") ? AppendCondition.quoted(key) : key));
+        return primary(false).isEmpty()
+                ? noPrimary()
+                : forwarder.append(
+                        "/api/v1/append",
+                        headers,
+                        json,
+                        shared(json, ",\"key\":" + AppendCondition.quoted(key), false, authorization),
+                        client);
+    }
+
     /** Answers any request that appends with the primary's answer. */
     CompletionStage<Response> forward(
             String path, HttpHeaders headers, boolean isForwarded, InputStream body, Client client) throws IOException {
@@ -161,6 +179,12 @@ class SecondaryAppends {
                         || json.contains("\"expect\"")
                         || json.contains("\\u"))) {
             return Optional.empty(); // the members might contradict the URL
+        }
+        boolean mayBeRefused = members.contains("\"key\"")
+                || members.contains("\"expect")
+                || !read.streams().expected().isEmpty();
+        if (mayBeRefused && read.w().nodes() > nodes / 2 + 1) {
+            return Optional.empty(); // its refusal would wait with its neighbours for a node that is down
         }
         String line = json.substring(0, json.lastIndexOf('}')) + members + '}';
         return Optional.of(new SharedAppend(

@@ -12,6 +12,7 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.RawHttp;
+import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.http.HttpRequest;

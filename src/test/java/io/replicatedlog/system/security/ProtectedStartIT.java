@@ -12,6 +12,7 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.RawHttp;
+import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -63,6 +63,9 @@ class ProgramTest {
                 "read a b",
                 "read --from x",
                 "read a/b",
+                "read --since yesterday",
+                "read --since 2026-12-24T18:00:00Z --from 1",
+                "read --until 2026-12-24T18:00:00Z --follow",
                 "append a*",
                 "append -w most",
                 "members",
@@ -236,17 +239,22 @@ class ProgramTest {
     }
 
     @Test
-    void shouldShowTheStatusOfThePrimaryThatASecondaryNames() {
-        try (StubNode primary = new StubNode().on("/cluster", 200, PRIMARY)) {
-            node.on("/cluster", 200, secondary(primary.url(), 0));
+    void shouldShowTheStatusOfThePrimaryThroughASecondary() {
+        node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 200, PRIMARY);
 
-            assertThat(run("status")).isEqualTo(new Result(0, """
-                    NODE      ROLE     HEALTH     END  LAG  PROBLEM
-                    http://a  primary  healthy    9    -
-                    http://b  learner  unhealthy  4    5    refused
-                    Log L, epoch 2: start 0, committed 9
-                    """, ""));
-        }
+        assertThat(run("status")).isEqualTo(new Result(0, """
+                NODE      ROLE     HEALTH     END  LAG  PROBLEM
+                http://a  primary  healthy    9    -
+                http://b  learner  unhealthy  4    5    refused
+                Log L, epoch 2: start 0, committed 9
+                """, ""));
+    }
+
+    @Test
+    void shouldFailTheStatusWithAFullDisk() {
+        node.on("/cluster", 200, PRIMARY.replace("'epoch'", "'storage':{'full':true},'epoch'"));
+
+        assertFailure(run("status"), "the disk of the primary is full");
     }
 
     @Test
@@ -260,15 +268,14 @@ class ProgramTest {
     }
 
     @Test
-    void shouldTestTheMajorityIfThePrimaryCannotBeReached() {
-        try (StubNode unreachable = new StubNode()) {
-            node.on("/cluster", 200, secondary(unreachable.url(), 0))
-                    .on("/entries", 200, "{}")
-                    .on("/entries", 503, "{'detail':'No majority'}");
+    void shouldTestTheMajorityAtASecondaryOfAnEarlierRelease() {
+        node.on("/cluster", 200, secondary("http://a", 0))
+                .on("/cluster/primary", 405, "{}")
+                .on("/entries", 200, "{}")
+                .on("/entries", 503, "{'detail':'No majority'}");
 
-            assertThat(run("status").status()).isZero();
-            assertFailure(run("status"), "No majority");
-        }
+        assertThat(run("status").status()).isZero();
+        assertFailure(run("status"), "No majority");
     }
 
     @Test
