@@ -29,6 +29,9 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     /** The time without a stream after which the subscription logs a warning. */
     private static final long WARNING_DELAY_MS = 10_000;
 
+    /** A connection without new events works if the node still sends something after this time. */
+    private static final long LASTING_MS = 2_000;
+
     /** The number of undelivered events at which the subscription stops reading. */
     private static final int MAX_EVENTS = 256;
 
@@ -60,6 +63,11 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     /** Set once the current connection has brought an event for the subscriber. */
     private boolean hasNewEvents;
+
+    private long openedMs;
+
+    /** Set once a connection has brought events or has lasted, until the next failure. A node may fail after its first line. */
+    private boolean hasWorked;
 
     /** Set once streams are known not to arrive. */
     private boolean readsPages;
@@ -240,7 +248,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
         source.opened(logId);
         token.accepted();
         withoutTokenSinceMs = null;
-        withoutStreamSinceMs = -1;
+        openedMs = nodes.time().nowMs();
     }
 
     @Override
@@ -249,6 +257,10 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
             if (connection != null) {
                 receive(event);
             }
+        }
+        if (hasNewEvents || nodes.time().nowMs() - openedMs >= LASTING_MS) {
+            hasWorked = true;
+            withoutStreamSinceMs = -1;
         }
         proceed();
     }
@@ -327,7 +339,8 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     private void reconnect(String why, long retryAfterMs, long silentMs) {
         int node = connection.node();
-        if (connection.isOpen()) {
+        if (hasWorked) {
+            hasWorked = false;
             withoutStreamSinceMs = nodes.time().nowMs();
         }
         warnOnce(node, why);

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Flow;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -115,6 +116,28 @@ class FollowingTest {
         start();
         reader.subscription.request(demand);
         return new Stream(nodes.next());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 5_000})
+    void shouldWarnOnlyOfStreamsThatAlwaysBreakAtOnce(int lifeMs) {
+        List<String> warnings = new ArrayList<>();
+        Thread test = Thread.currentThread();
+        Logger logger = Logger.getLogger(Following.class.getName());
+        logger.setFilter(line -> Thread.currentThread() != test || !warnings.add(line.getMessage()));
+        try {
+            start();
+            reader.subscription.request(1);
+            for (long endMs = nodes.nowMs() + 60_000; nodes.nowMs() < endMs; ) {
+                Stream stream = new Stream(nodes.awaitNext()).send(": end 5\n\n");
+                nodes.advance(lifeMs);
+                stream.send(": end 5\n\n").sent.events().onComplete();
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(warnings).hasSize(lifeMs == 100 ? 1 : 0).allMatch(line -> line.startsWith("Cannot follow"));
     }
 
     @Test
