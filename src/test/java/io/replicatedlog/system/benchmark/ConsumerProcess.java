@@ -16,9 +16,11 @@ final class ConsumerProcess {
     /** The time for which a handler blocks, so that its consumer reads ahead as far as it will. */
     private static final int BLOCKED_MS = 5_000;
 
+    private record Speed(double perSecond, double cpuMicros) {}
+
     private ConsumerProcess() {}
 
-    /** @param rounds of reading all entries of the stream; 0 for a consumer that prints messages until it is killed */
+    /** @param rounds of reading all entries of the stream, as a prefix, which is the faster feed; 0 for a consumer that prints messages until it is killed */
     static Process start(String node, String stream, int entries, int rounds) throws IOException {
         return new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -44,36 +46,47 @@ final class ConsumerProcess {
             log.consume(stream, stream, entry -> System.out.println(entry.message()));
             return;
         }
-        rate(
+        speed(
                 entries,
-                left -> log.consume(stream + "-blocked", stream, entry -> {
+                left -> log.consume(stream + "-blocked", stream + "*", entry -> {
                     Pause.ofMs(left.getCount() == entries ? BLOCKED_MS : 0);
                     left.countDown();
                 }));
         for (int round = 1; round <= rounds; round++) {
             String name = stream + "-" + round;
-            double followed = rate(
+            Speed followed = speed(
                     entries,
-                    left -> log.feed(stream).follow(Bookmark.START, event -> {
+                    left -> log.feed(stream + "*").follow(Bookmark.START, event -> {
                         if (event instanceof FeedEvent.Entry) {
                             left.countDown();
                         }
                     }));
-            double consumed = rate(entries, left -> log.consume(name, stream, entry -> left.countDown()));
+            Speed consumed = speed(entries, left -> log.consume(name, stream + "*", entry -> left.countDown()));
             System.out.printf(
-                    Locale.ROOT, "%.0f/s, follow %.0f/s, ratio %.2f%n", consumed, followed, consumed / followed);
+                    Locale.ROOT,
+                    "%.0f/s, follow %.0f/s, ratio %.2f; CPU of the client for each entry %.1f us, follow %.1f us%n",
+                    consumed.perSecond(),
+                    followed.perSecond(),
+                    consumed.perSecond() / followed.perSecond(),
+                    consumed.cpuMicros(),
+                    followed.cpuMicros());
         }
         log.close();
     }
 
-    /** Returns the entries per second of a reader that counts down. */
-    private static double rate(int entries, Function<CountDownLatch, AutoCloseable> reader) throws Exception {
+    /** Measures a reader that counts down. */
+    private static Speed speed(int entries, Function<CountDownLatch, AutoCloseable> reader) throws Exception {
         CountDownLatch left = new CountDownLatch(entries);
+        long startCpuNs = cpuNs();
         long startNs = System.nanoTime();
         AutoCloseable running = reader.apply(left);
         left.await();
         double seconds = (System.nanoTime() - startNs) / 1e9;
         running.close();
-        return entries / seconds;
+        return new Speed(entries / seconds, (cpuNs() - startCpuNs) / 1e3 / entries);
+    }
+
+    private static long cpuNs() {
+        return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toNanos();
     }
 }

@@ -17,6 +17,7 @@ import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -190,7 +191,12 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
         awaitMetric("unread_age_seconds\\{consumer=\"watched\".* [1-9].*", true);
         awaitMetric("owner\\{consumer=\"watched\".*", false);
         assertThat(command("consumers")).containsPattern("watched +seen\\* +- +\\d+ +0 +\\d+[sm]\n");
-        assertThat(command("consumers", "rewind", "watched", "--since", "" + unreadMs))
+        assertThat(command(
+                        "consumers",
+                        "rewind",
+                        "watched",
+                        "--since",
+                        Instant.ofEpochMilli(unreadMs).toString()))
                 .isEqualTo("watched continues at offset " + unread + ", in generation 1\n");
         assertThat(command("consumers", "--json"))
                 .contains("{\"name\":\"watched\",\"streams\":\"seen*\",\"position\":" + unread

@@ -1,12 +1,10 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
@@ -18,8 +16,6 @@ import picocli.CommandLine.Parameters;
         name = "rewind",
         description = "Move the position of a consumer, also while it runs, and raise its generation.")
 final class RewindConsumer implements Callable<Integer> {
-
-    private static final String NUMBER = "[0-9]{1,18}";
 
     private final Shell shell;
 
@@ -35,8 +31,8 @@ final class RewindConsumer implements Callable<Integer> {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Handle the entries from this time on: 2026-05-01T08:00:00Z, or milliseconds since 1970.")
-    String since;
+            description = "Handle the entries from this time on, such as 2026-12-24T18:00:00Z.")
+    OffsetDateTime since;
 
     @Option(
             names = "--streams",
@@ -77,14 +73,13 @@ final class RewindConsumer implements Callable<Integer> {
             throw connection.misuse("Give either --to or --since");
         }
         if (since != null) {
-            long timeMs = sinceMs();
-            return log -> firstSince(log, timeMs);
+            return this::firstSince;
         }
         return switch (to) {
             case "start" -> log -> ends(log).start();
             case "end" -> log -> ends(log).committed();
             default -> {
-                if (!to.matches(NUMBER)) {
+                if (!to.matches("[0-9]{1,18}")) {
                     throw connection.misuse("--to must be an offset, start or end");
                 }
                 yield log -> Long.parseLong(to);
@@ -92,37 +87,16 @@ final class RewindConsumer implements Callable<Integer> {
         };
     }
 
-    private long sinceMs() {
-        try {
-            return since.matches(NUMBER)
-                    ? Long.parseLong(since)
-                    : OffsetDateTime.parse(since).toInstant().toEpochMilli();
-        } catch (DateTimeParseException | ArithmeticException e) {
-            throw connection.misuse("--since must be a time like 2026-05-01T08:00:00Z, or milliseconds since 1970");
-        }
-    }
-
     private static FeedPage ends(LogClient log) {
         return log.feed().readEnd(Level.LINEARIZABLE).toCompletableFuture().join();
     }
 
-    /** Bisects the log for its first entry at or after a time; returns the end if there is none. */
-    private static long firstSince(LogClient log, long timeMs) {
-        FeedPage ends = ends(log);
-        long low = ends.start();
-        long high = ends.committed();
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            FeedPage page = log.feed()
-                    .read(new Bookmark(ends.next().logId(), middle), 1, Level.LINEARIZABLE)
-                    .toCompletableFuture()
-                    .join();
-            if (page.entries().get(0).timestamp() < timeMs) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return low;
+    private long firstSince(LogClient log) {
+        long offset = log.feed()
+                .find(since.toInstant(), Level.LINEARIZABLE)
+                .toCompletableFuture()
+                .join()
+                .offset();
+        return offset < 0 ? ends(log).start() : offset;
     }
 }

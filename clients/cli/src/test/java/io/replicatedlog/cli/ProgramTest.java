@@ -75,7 +75,7 @@ class ProgramTest {
                 "consumers rewind a",
                 "consumers rewind a --to x",
                 "consumers rewind a --since yesterday",
-                "consumers rewind a --to 1 --since 1",
+                "consumers rewind a --to 1 --since 2026-12-24T18:00:00Z",
                 "consumers --timeout 1 rewind a --to 1",
                 "backup",
                 "restore a",

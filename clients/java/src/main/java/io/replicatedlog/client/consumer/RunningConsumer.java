@@ -389,9 +389,9 @@ final class RunningConsumer implements LogConsumer {
         public void report(Level level, String text, Throwable cause) {
             tasks.add(() -> {
                 try {
-                    LOG.log(level, text, cause);
+                    LOG.logp(level, LOG.getName(), null, text, cause);
                 } catch (RuntimeException e) { // the logger cannot print an exception of the application
-                    LOG.log(level, text);
+                    LOG.logp(level, LOG.getName(), null, text);
                 }
             });
         }
