@@ -57,7 +57,7 @@ public class LogClient implements AutoCloseable {
 
     /** Creates a client that starts no consumers. */
     LogClient(LogWriter writer, LogReader reader, Runnable stopThreads) {
-        this(writer, reader, new ConsumerInstances(null, null), stopThreads);
+        this(writer, reader, new ConsumerInstances(null, null, false), stopThreads);
     }
 
     /** @param stopThreads stops the threads of the client */

@@ -160,7 +160,8 @@ public final class LogClientBuilder {
         return new LogClient(
                 new LogWriter(appender, maxMessageBytes, closeTimeout.toMillis()),
                 new LogReader(forReads, completions, timeout.toMillis()),
-                new ConsumerInstances(consumerClients(forAppends, forReads, own), handlerExecutors(own)),
+                new ConsumerInstances(
+                        consumerClients(forAppends, forReads, own), handlerExecutors(own), executor == null),
                 () -> {
                     transport.close();
                     time.close();

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer with its real threads and requests. The node has the entries 0 and 1 in the stream {@code orders}. */
 @Timeout(60)
@@ -75,8 +77,13 @@ class ConsumerThreadsTest {
         node.close();
     }
 
-    @Test
-    void shouldRenewWhileItsHandlerAndAnAppendOfTheApplicationWait() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRenewWhileItsHandlerAndAnAppendOfTheApplicationWait(boolean hasExecutor) {
+        if (!hasExecutor) {
+            log.close();
+            log = LogClient.builder(node.url()).closeTimeout(Duration.ZERO).build();
+        }
         CompletableFuture<Void> release = new CompletableFuture<>();
         log.append("never answered");
 

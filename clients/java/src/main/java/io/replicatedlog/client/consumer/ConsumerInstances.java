@@ -16,6 +16,7 @@ public final class ConsumerInstances {
 
     private final Supplier<LogClient> clients;
     private final Supplier<Executor> executors;
+    private final boolean isAnyThreadAllowed;
 
     /** Guarded by the monitor, as is {@link #isClosed}. */
     private final Set<LogConsumer> running = new HashSet<>();
@@ -25,8 +26,10 @@ public final class ConsumerInstances {
     /**
      * @param clients creates a client for each consumer, so that a position waits behind no other append
      * @param executors provides the executor of each handler, which must not run a task on the calling thread
+     * @param isAnyThreadAllowed true if a handler may also run on any other thread of the client
      */
-    public ConsumerInstances(Supplier<LogClient> clients, Supplier<Executor> executors) {
+    public ConsumerInstances(Supplier<LogClient> clients, Supplier<Executor> executors, boolean isAnyThreadAllowed) {
+        this.isAnyThreadAllowed = isAnyThreadAllowed;
         this.clients = clients;
         this.executors = executors;
     }
@@ -50,8 +53,8 @@ public final class ConsumerInstances {
             throw new IllegalStateException("The client is closed");
         }
         ConsumerJson.provider(); // on the application's thread, whose class loader may be needed
-        RunningConsumer consumer =
-                new RunningConsumer(assignment, options, instanceName(), clients.get(), executors.get(), handler);
+        RunningConsumer consumer = new RunningConsumer(
+                assignment, options, instanceName(), clients.get(), executors.get(), isAnyThreadAllowed, handler);
         consumer.start();
         running.add(consumer);
         consumer.ended().whenComplete((any, failure) -> forget(consumer));

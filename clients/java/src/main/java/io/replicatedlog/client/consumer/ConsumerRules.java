@@ -464,9 +464,12 @@ final class ConsumerRules {
                 && backlog.canTake(nowMs);
     }
 
-    /** Returns the entry for which the caller calls the handler at once, and then {@link #returned}; or {@code null}. */
+    /**
+     * Must directly follow {@link #advance}.
+     *
+     * @return the entry for which the caller calls the handler at once, and then {@link #returned}; or {@code null}
+     */
     Attempt deliver() {
-        nowMs = world.nowMs();
         if (!canDeliver()) {
             return null;
         }

@@ -35,7 +35,7 @@ import java.util.logging.Logger;
 
 /**
  * Runs {@link ConsumerRules} with a real client and a real clock. The consumer's own thread is the timer, and sends the
- * requests. The handler runs in one task of the executor at a time. Threads of the client bring answers and events.
+ * requests. Threads of the client bring answers and events. One thread at a time calls the handler.
  *
  * <p>Thread-safe: one lock guards the rules and all fields. The lock is free while the handler, a request or the logger runs.
  */
@@ -53,6 +53,7 @@ final class RunningConsumer implements LogConsumer {
     private final Assignment assignment;
     private final LogClient log;
     private final Executor executor;
+    private final boolean isAnyThreadAllowed;
     private final AsyncEntryHandler handler;
     private final ConsumerRules rules;
     private final long startNanos = System.nanoTime();
@@ -71,7 +72,7 @@ final class RunningConsumer implements LogConsumer {
     /** The reader whose subscription waits for room; {@code null} for none. */
     private Surroundings.Reader blocked;
 
-    /** Set while the executor has the task that calls the handler. */
+    /** Set while a thread calls the handler, or the executor has a task for that. */
     private boolean isDispatched;
 
     private volatile Thread handlerThread;
@@ -79,6 +80,7 @@ final class RunningConsumer implements LogConsumer {
     /**
      * @param log a client for this consumer alone, which closes it
      * @param executor never runs a task on the calling thread
+     * @param isAnyThreadAllowed true if the handler may also run on the thread that brings its entry
      */
     RunningConsumer(
             Assignment assignment,
@@ -86,10 +88,12 @@ final class RunningConsumer implements LogConsumer {
             String self,
             LogClient log,
             Executor executor,
+            boolean isAnyThreadAllowed,
             AsyncEntryHandler handler) {
         this.assignment = assignment;
         this.log = log;
         this.executor = executor;
+        this.isAnyThreadAllowed = isAnyThreadAllowed;
         this.handler = handler;
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
     }
@@ -122,7 +126,7 @@ final class RunningConsumer implements LogConsumer {
                 wakeMs = rules.advance();
                 wakeReader();
                 if (mustDispatch()) {
-                    tasks.add(() -> executor.execute(this::deliver));
+                    tasks.add(this::dispatch);
                 }
                 if (tasks.isEmpty() && !rules.isEnded()) {
                     hasTask.await(wakeMs - nowMs(), MILLISECONDS);
@@ -160,19 +164,21 @@ final class RunningConsumer implements LogConsumer {
 
     /** Tells the rules of an event, and starts what follows from it. */
     private void change(Runnable event) {
-        boolean mustDispatch = locked(() -> {
-            try {
-                event.run();
-                advance();
-            } catch (RuntimeException | Error e) { // the rules may be in any state, so they must not store a position
-                rules.abort("an internal step has failed", e);
-                advance();
-            }
-            return mustDispatch();
-        });
-        if (mustDispatch) {
-            runOrAbort(() -> executor.execute(this::deliver));
+        if (locked(() -> apply(event) && mustDispatch())) {
+            dispatch();
         }
+    }
+
+    /** Needs the lock. @return false if the consumer has ended */
+    private boolean apply(Runnable event) {
+        try {
+            event.run();
+            advance();
+        } catch (RuntimeException | Error e) { // the rules may be in any state, so they must not store a position
+            rules.abort("an internal step has failed", e);
+            advance();
+        }
+        return !rules.isEnded();
     }
 
     private void advance() {
@@ -196,28 +202,35 @@ final class RunningConsumer implements LogConsumer {
         return isDue;
     }
 
-    /** Calls the handler for one entry after another. */
-    private void deliver() {
-        runOrAbort(() -> {
-            Attempt attempt = locked(rules::deliver);
-            for (int count = 1; attempt != null; count++) {
-                attempt = handle(attempt, count < MAX_ENTRIES_IN_A_ROW);
-            }
-        });
-        change(() -> isDispatched = false);
+    private void dispatch() {
+        Runnable deliver = () -> deliverFrom(take(() -> isDispatched = false));
+        runOrAbort(() -> executor.execute(() -> runOrAbort(deliver)));
     }
 
-    /** @return the next attempt; {@code null} for none */
-    private Attempt handle(Attempt attempt, boolean mayContinue) {
-        boolean isAcknowledged = call(attempt);
-        return locked(() -> {
-            rules.returned();
-            if (isAcknowledged) {
-                rules.acknowledge(attempt);
+    /** Calls the handler for one entry after another. @param first {@code null} for none */
+    private void deliverFrom(Attempt first) {
+        Attempt next = first;
+        for (int count = 1; next != null; count++) {
+            Attempt attempt = next;
+            boolean isAcknowledged = call(attempt);
+            Runnable returned = () -> {
+                isDispatched = false;
+                rules.returned();
+                if (isAcknowledged) {
+                    rules.acknowledge(attempt);
+                }
+            };
+            if (count == MAX_ENTRIES_IN_A_ROW) {
+                change(returned);
+                return;
             }
-            advance();
-            return mayContinue ? rules.deliver() : null;
-        });
+            next = take(returned);
+        }
+    }
+
+    /** Tells the rules of an event. @return the attempt for which the caller must call the handler; {@code null} for none */
+    private Attempt take(Runnable event) {
+        return locked(() -> apply(event) && mustDispatch() ? rules.deliver() : null);
     }
 
     /** @return true if the handler has acknowledged the entry by returning */
@@ -362,9 +375,10 @@ final class RunningConsumer implements LogConsumer {
 
         @Override
         public Runnable follow(String streams, Bookmark from, Reader reader) {
+            boolean mayDeliver = isAnyThreadAllowed && streams.equals(assignment.streams());
             CompletableFuture<Follower> started = new CompletableFuture<>();
             tasks.add(() -> {
-                Follower follower = log.feed(streams).follow(from, event -> receive(reader, event));
+                Follower follower = log.feed(streams).follow(from, event -> receive(reader, event, mayDeliver));
                 started.complete(follower);
                 follower.ended().whenComplete((any, thrown) -> {
                     Throwable cause = thrown == null ? new IllegalStateException("Closed") : unwrap(thrown);
@@ -374,15 +388,24 @@ final class RunningConsumer implements LogConsumer {
             return () -> tasks.add(() -> started.thenAccept(Follower::close));
         }
 
-        /** Blocks the subscription while the reader has no room. The client then stops reading, too. */
-        private void receive(Reader reader, FeedEvent event) {
-            change(() -> {
+        /**
+         * Blocks the subscription while the reader has no room. The client then stops reading, too.
+         *
+         * @param mayDeliver true to call the handler on this thread, which is much faster than to wake another one
+         */
+        private void receive(Reader reader, FeedEvent event, boolean mayDeliver) {
+            Runnable accept = () -> {
                 while (!reader.hasRoom()) {
                     blocked = reader;
                     hasRoom.awaitUninterruptibly();
                 }
                 reader.accept(event);
-            });
+            };
+            if (mayDeliver) {
+                runOrAbort(() -> deliverFrom(take(accept)));
+            } else {
+                change(accept);
+            }
         }
 
         @Override

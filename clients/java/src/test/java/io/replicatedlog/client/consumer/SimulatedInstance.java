@@ -92,6 +92,7 @@ final class SimulatedInstance implements Surroundings {
     }
 
     private void deliver() {
+        rules.advance();
         Attempt attempt = rules.deliver();
         if (attempt != null) {
             invariants.delivered(this, attempt);
