@@ -10,7 +10,7 @@ set -Eeuo pipefail
 export KUBECONFIG=${KUBERNETES_WORK:?only ./lab kubernetes runs this script}/kubeconfig
 service=http://replicated-log:8080
 stream=lab
-longest_pause_ms=10000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
+longest_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
 overlay=kube/overlays/lab
 
 fail() { echo "$step: FAILED: $*" >&3; exit 1; }
@@ -103,8 +103,11 @@ check_reads() {
 
 longest_pause() { sort -n pauses | tail -n 1; }
 
+# A new primary has the votes of a majority, but reports no quorum until the voters follow it. The pause limits that time.
 check_quorum() {
-  ! grep -q 'no quorum' refusals || fail "the quorum was lost: $(grep -m 1 'no quorum' refusals)"
+  local refusal
+  refusal=$(awk '/no quorum/ && !/secondaries to follow epoch/ { print; exit }' refusals)
+  [ -z "$refusal" ] || fail "the quorum was lost: $refusal"
   (($(longest_pause) <= longest_pause_ms)) || fail "appends paused for $(longest_pause) ms; the last refusal: $(tail -n 1 refusals)"
 }
 
@@ -228,13 +231,26 @@ step_shrink() {
   await has_members 3
 }
 
-has_ended() { kubectl get "job/$1" -o 'jsonpath={.status.conditions[*].type}' | grep -E 'Complete|Failed'; }
-
+# finish_job NAME Complete|Failed
 finish_job() {
-  await has_ended "$1"
+  kubectl wait "job/$1" --for='jsonpath={.status.conditions[0].type}' --timeout=5m
   kubectl logs "job/$1"
-  kubectl wait --for=condition=Complete "job/$1" --timeout=0 || fail "job $1 failed: $(kubectl logs "job/$1" | tail -n 1)"
+  kubectl wait "job/$1" --for="condition=$2" --timeout=20s || fail "job $1 is not $2: $(kubectl logs "job/$1" | tail -n 1)"
   kubectl delete "job/$1"
+}
+
+back_up() {
+  kubectl create job backup-now --from=cronjob/replicated-log-backup
+  finish_job backup-now Complete
+}
+
+# start_restore FILE
+start_restore() {
+  sed -i "s#\.\./five-nodes#../lab#; s#value: [a-z]*\.backup#value: $1#" kube/overlays/restore/kustomization.yaml
+  kubectl scale statefulset/replicated-log --replicas=0
+  kubectl wait --for=delete pod -l app.kubernetes.io/name=replicated-log --timeout=2m
+  kubectl delete pvc data-replicated-log-0
+  kubectl apply -k kube/overlays/restore
 }
 
 expect_orders() { [ "$(program read orders </dev/null | paste -sd ' ')" = "$1" ] || fail "the stream orders is not: $1"; }
@@ -243,27 +259,32 @@ step_backup() {
   printf 'placed\npaid\n' | program append orders
   expect_orders 'placed paid'
   cp acknowledged backed-up
-  kubectl create job backup-now --from=cronjob/replicated-log-backup
-  finish_job backup-now
+  back_up
+  program backup - </dev/null >copy.backup
+  program check - <copy.backup
+}
+
+# A restore fails, and the old log continues without the first node's claim.
+step_abort() {
+  start_restore missing.backup
+  finish_job replicated-log-restore Failed
+  kubectl apply -k $overlay
+  rolled_out
 }
 
 step_restore() {
   echo cancelled | program append orders # younger than the backup
-  sed -i 's#\.\./five-nodes#../lab#' kube/overlays/restore/kustomization.yaml
-  kubectl scale statefulset/replicated-log --replicas=0
-  kubectl wait --for=delete pod -l app.kubernetes.io/name=replicated-log --timeout=2m
-  kubectl delete pvc data-replicated-log-0
-  kubectl apply -k kube/overlays/restore
-  finish_job replicated-log-restore
+  start_restore newest.backup
+  finish_job replicated-log-restore Complete
   cp backed-up acknowledged
   kubectl delete pvc -l app.kubernetes.io/name=replicated-log --field-selector metadata.name!=data-replicated-log-0
   kubectl apply -k $overlay
   rolled_out
   echo shipped | program append orders
   expect_orders 'placed paid shipped'
-  program status </dev/null
-  kubectl create job backup-now --from=cronjob/replicated-log-backup # of the new log
-  finish_job backup-now
+  await program status </dev/null # cluster DNS may hide the primary from a new pod for 30 s
+  [ "$(kubectl get cronjob/replicated-log-backup -o 'jsonpath={.spec.suspend}')" = false ] || fail "the backups are still suspended"
+  back_up # the new log
 }
 
 exec 3>&1 >>steps.log 2>&1
@@ -276,7 +297,7 @@ for step in "$@"; do
   "step_$step"
   stop_clients
   check_reads
-  [ "$step" = restore ] || check_quorum
+  [[ $step == abort || $step == restore ]] || check_quorum # these two stop all nodes
   check_members
   printf '%-8s ok in %3d s: %4d appends, none lost, longest pause %5d ms; %4d reads, none empty, %d failed\n' "$step" \
     $((SECONDS - began)) "$(wc -l <pauses)" "$(longest_pause)" "$(wc -l <reads)" "$(grep -vc ' 200$' reads)" >&3
