@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The steps of docs/deployment.md#kubernetes, for ./lab kubernetes. Runs inside the cluster of kubernetes.sh, in a directory with a copy of kube/.
+# The steps of kube/README.md, for ./lab kubernetes. Runs inside the cluster of kubernetes.sh, in a directory with a copy of kube/.
 #
 #   kubernetes-steps.sh STEP...
 #

@@ -1,4 +1,4 @@
-# Stops the nodes and restores a backup. Apply it only as one of the steps in docs/deployment.md#restore
+# Stops the nodes and restores a backup. Apply it only as one of the steps in kube/README.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -216,7 +216,7 @@ class KustomizationTest {
     @ParameterizedTest
     @MethodSource("overlays")
     void shouldMountTheSecretThatTheManualReplaces(Path overlay) throws Exception {
-        String manual = Files.readString(Path.of("docs", "deployment.md"));
+        String manual = Files.readString(Path.of("kube", "README.md"));
         PodSpec pod = named(render(overlay), StatefulSet.class, "replicated-log")
                 .getSpec()
                 .getTemplate()
