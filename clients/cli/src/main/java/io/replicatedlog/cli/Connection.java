@@ -151,7 +151,11 @@ final class Connection {
     }
 
     LogClientBuilder client() {
-        LogClientBuilder builder = LogClient.builder(urls().toArray(String[]::new))
+        return client(urls());
+    }
+
+    LogClientBuilder client(List<String> nodes) {
+        LogClientBuilder builder = LogClient.builder(nodes.toArray(String[]::new))
                 .timeout(timeout())
                 .closeTimeout(Duration.ZERO);
         tls().ifPresent(builder::sslContext);

@@ -31,6 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             CheckBackup.class,
             RestoreBackup.class,
             SalvageDirectory.class,
+            Audit.class,
             PrintCompletion.class
         })
 final class Program {

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "read", description = "Write the committed messages, one on each line.")
 final class ReadEntries implements Callable<Integer> {
 
-    private static final int FIRST_PAGE_ENTRIES = 100;
+    static final int FIRST_PAGE_ENTRIES = 100;
     private static final int MAX_PAGE_ENTRIES = 10_000;
     private static final long PAGE_CHARS = 4L * 1024 * 1024;
     private static final long FLUSH_PERIOD_MS = 20;
@@ -106,7 +106,7 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     /** Keeps pages of long messages small. */
-    private static int limitAfter(FeedPage page) {
+    static int limitAfter(FeedPage page) {
         long chars = page.entries().stream()
                 .mapToLong(entry -> entry.message().length())
                 .sum();

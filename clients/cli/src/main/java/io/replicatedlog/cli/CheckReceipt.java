@@ -1,0 +1,46 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.audit.Leaf;
+import io.replicatedlog.cli.audit.MessageFile;
+import io.replicatedlog.cli.audit.Receipt;
+import io.replicatedlog.cli.audit.VerifierKey;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "check", description = "Check that a receipt proves a message. Needs no node and no evidence.")
+final class CheckReceipt implements Callable<Integer> {
+
+    private final Shell shell;
+
+    @Parameters(index = "0", paramLabel = "RECEIPT", description = "The file that audit prove has written.")
+    Path receipt;
+
+    @Parameters(index = "1", paramLabel = "MESSAGE", description = "A file with the message; a line end may follow.")
+    Path message;
+
+    @Option(
+            names = "--verifier",
+            required = true,
+            paramLabel = "KEY",
+            description = "The verifier key that audit init has printed, or a file with it.")
+    String verifier;
+
+    CheckReceipt(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() {
+        Leaf leaf = Receipt.check(receipt, VerifierKey.ofArgument(verifier));
+        boolean isExact = MessageFile.compare(message, leaf);
+        shell.print(message + (isExact ? "" : ", without its last line end or byte-order mark,")
+                + " was sealed as entry " + leaf.offset()
+                + (leaf.stream().isEmpty() ? "" : " in stream " + leaf.stream())
+                + ", with the time " + Instant.ofEpochMilli(leaf.timestamp()));
+        return 0;
+    }
+}

@@ -1,0 +1,53 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.audit.Evidence;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(name = "init", description = "Make a private key and empty evidence. Prints the public verifier key.")
+final class InitEvidence implements Callable<Integer> {
+
+    private final Shell shell;
+
+    @Spec
+    CommandSpec command;
+
+    @Parameters(paramLabel = "EVIDENCE", description = "A directory; empty or missing.")
+    Path directory;
+
+    @Option(
+            names = "--key",
+            required = true,
+            paramLabel = "FILE",
+            description = "A new file for the private key, outside of EVIDENCE.")
+    String keyFile;
+
+    @Option(
+            names = "--origin",
+            paramLabel = "NAME",
+            description = "The unique name of evidence and key, like example.com/orders. Default: a random name.")
+    String origin;
+
+    InitEvidence(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        if (origin != null && !origin.matches("[!-~&&[^+]]{1,200}")) {
+            throw new ParameterException(
+                    command.commandLine(), "--origin must have 1 to 200 characters of ASCII, without spaces and +");
+        }
+        String name = origin == null ? "replicated-log/" + UUID.randomUUID() : origin;
+        shell.print(Evidence.create(directory, Audit.keyFile(keyFile), name).toString());
+        return 0;
+    }
+}

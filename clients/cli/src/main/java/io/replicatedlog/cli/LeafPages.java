@@ -1,0 +1,96 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.audit.Leaf;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Feed;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.RefusedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/**
+ * Reads a range of one log as leaves, and fetches each page while the caller handles the one before. It does not trust a node
+ * to send the offsets that were asked for. Not thread-safe.
+ */
+final class LeafPages {
+
+    /**
+     * @param from the offset that was asked for
+     * @param start the offset of the first leaf; above {@code from}, and without leaves, if the entries before are trimmed
+     */
+    record Page(long from, long start, List<Leaf> leaves) {}
+
+    private final Feed feed;
+    private final Level level;
+    private final String logId;
+    private final long end;
+    private long next;
+    private CompletableFuture<FeedPage> fetched;
+
+    LeafPages(Feed feed, Level level, String logId, long from, long end) {
+        this.feed = feed;
+        this.level = level;
+        this.logId = logId;
+        this.end = end;
+        fetch(from, ReadEntries.FIRST_PAGE_ENTRIES);
+    }
+
+    /** A page without entries, with the id, the start and the committed end of the log. */
+    static FeedPage head(Feed feed, Level level) {
+        return join(feed.readEnd(level).toCompletableFuture());
+    }
+
+    boolean hasNext() {
+        return next < end;
+    }
+
+    Page next() {
+        long from = next;
+        FeedPage page;
+        try {
+            page = join(fetched);
+        } catch (RefusedException e) {
+            long start = e.start().orElse(from);
+            if (!e.type().equals("trimmed") || start <= from) {
+                throw e;
+            }
+            fetch(start, ReadEntries.FIRST_PAGE_ENTRIES);
+            return new Page(from, start, List.of());
+        }
+        int count = (int) Math.min(page.entries().size(), end - from);
+        if (count == 0) {
+            throw new CommandFailure("The node no longer shows entry " + from);
+        }
+        fetch(from + count, ReadEntries.limitAfter(page));
+        List<Leaf> leaves = new ArrayList<>(count);
+        for (FeedEvent.Entry entry : page.entries().subList(0, count)) {
+            long expected = from + leaves.size();
+            if (entry.offset() != expected) {
+                throw new CommandFailure("The node sent entry " + entry.offset() + " in place of " + expected);
+            }
+            leaves.add(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message()));
+        }
+        return new Page(from, from, leaves);
+    }
+
+    private void fetch(long from, int limit) {
+        next = from;
+        if (hasNext()) {
+            fetched = feed.read(new Bookmark(logId, from), (int) Math.min(limit, end - from), level)
+                    .toCompletableFuture();
+        }
+    }
+
+    /** Throws the exception of the client itself. */
+    private static FeedPage join(CompletableFuture<FeedPage> page) {
+        try {
+            return page.join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.audit.Leaf;
+import io.replicatedlog.cli.audit.Sealer;
+import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.client.Feed;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogException;
+import io.replicatedlog.client.UnavailableException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Reads with a majority, so that a node that is behind does not look like a shortened log. */
+@Command(name = "seal", description = "Add the new committed entries to the evidence, and sign it.")
+final class SealLog implements Callable<Integer> {
+
+    private static final long FOLLOW_PERIOD_MS = 1_000;
+
+    /** A killed seal loses at most this much work. */
+    private static final int PAGES_PER_CHECKPOINT = 50;
+
+    private final Shell shell;
+
+    @Mixin
+    Connection connection;
+
+    @Parameters(paramLabel = "EVIDENCE", description = "The directory of audit init.")
+    Path directory;
+
+    @Option(names = "--key", required = true, paramLabel = "FILE", description = "The private key.")
+    String keyFile;
+
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Seal new entries every second, and wait for nodes that stop answering.")
+    boolean isFollowing;
+
+    @Option(names = "--accept-gap", description = "Continue although entries were trimmed before they were sealed.")
+    boolean isGapAccepted;
+
+    @Option(
+            names = "--accept-replaced",
+            paramLabel = "OFFSET",
+            description = "Continue although the log was replaced, and seal it again from this offset on.")
+    Long replacedFrom;
+
+    SealLog(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (replacedFrom != null && replacedFrom < 0) {
+            throw connection.misuse("--accept-replaced must be at least 0");
+        }
+        try (LogClient log = connection.client().build();
+                Sealer sealer = Sealer.open(directory, Audit.keyFile(keyFile))) {
+            long before = sealer.size();
+            seal(log.feed(), LeafPages.head(log.feed(), Level.LINEARIZABLE), sealer);
+            report(sealer, before);
+            if (isFollowing) {
+                follow(log.feed(), sealer);
+            }
+        }
+        return 0;
+    }
+
+    /** Ends only with an exception. */
+    private void follow(Feed feed, Sealer sealer) throws IOException, InterruptedException {
+        boolean isWaiting = false;
+        while (true) {
+            Thread.sleep(FOLLOW_PERIOD_MS);
+            long before = sealer.size();
+            try {
+                FeedPage head = LeafPages.head(feed, Level.LINEARIZABLE);
+                if (head.committed() != sealer.end() || !head.next().logId().equals(sealer.logId())) {
+                    seal(feed, head, sealer);
+                }
+                isWaiting = false;
+            } catch (UnavailableException e) {
+                if (!isWaiting) {
+                    shell.note("Waiting: " + e.getMessage());
+                }
+                isWaiting = true;
+            }
+            if (sealer.size() > before) {
+                report(sealer, before);
+            }
+        }
+    }
+
+    private void report(Sealer sealer, long before) {
+        shell.print("sealed " + Words.count(sealer.size() - before, "new entry", "new entries") + "; "
+                + Words.count(sealer.size()) + " in all");
+    }
+
+    /** Seals up to the end in {@code head}. If the nodes fail, it signs the entries that it has read. */
+    private void seal(Feed feed, FeedPage head, Sealer sealer) throws IOException {
+        long from = firstToSeal(feed, head, sealer);
+        sealer.useLog(head.next().logId());
+        LeafPages pages = pages(feed, head, from, head.committed());
+        EntryProgress progress = new EntryProgress(shell, "Sealing", head.committed() - from);
+        try {
+            for (long count = 1; pages.hasNext(); count++) {
+                LeafPages.Page page = pages.next();
+                progress.accept(page.start() - from);
+                requireNoGap(page);
+                page.leaves().forEach(sealer::add);
+                if (count % PAGES_PER_CHECKPOINT == 0) {
+                    sealer.commit();
+                }
+            }
+        } catch (LogException | CommandFailure e) {
+            sealer.commit();
+            throw e;
+        }
+        sealer.commit();
+        // The options accept what is there now, and nothing that --follow meets later.
+        replacedFrom = null;
+        if (sealer.end() >= head.committed()) {
+            isGapAccepted = false;
+        } else if (!isFollowing) {
+            shell.note("The log has no entry after the gap yet; the next seal needs --accept-gap too");
+        }
+    }
+
+    private void requireNoGap(LeafPages.Page page) {
+        if (page.start() > page.from() && !isGapAccepted) {
+            throw new CommandFailure("There is a gap: " + Words.entries(page.from(), page.start())
+                    + " trimmed before any seal; to continue, use --accept-gap");
+        }
+    }
+
+    private long firstToSeal(Feed feed, FeedPage head, Sealer sealer) throws IOException {
+        long end = sealer.end();
+        Optional<String> difference = differenceAt(end, feed, head, sealer);
+        String id = head.next().logId();
+        boolean hasOtherId = end > 0 && !id.isEmpty() && !sealer.logId().isEmpty() && !id.equals(sealer.logId());
+        if (difference.isEmpty() && !hasOtherId) {
+            return end;
+        }
+        if (replacedFrom == null) {
+            throw new CommandFailure("The log was replaced: " + difference.orElse("it has another id, " + id)
+                    + ". Run audit verify; to continue, use --accept-replaced with the first offset that differs"
+                    + (difference.isEmpty() ? ", or with " + end + " if none does" : ""));
+        }
+        return acceptedStart(feed, head, sealer);
+    }
+
+    private long acceptedStart(Feed feed, FeedPage head, Sealer sealer) throws IOException {
+        long from = replacedFrom;
+        Optional<String> earlier = from > sealer.end()
+                ? Optional.of("the sealed entries end at offset " + sealer.end())
+                : differenceAt(from, feed, head, sealer);
+        if (earlier.isPresent()) {
+            throw new CommandFailure("--accept-replaced " + from + " is too high: " + earlier.get());
+        }
+        if (from == sealer.end() || Math.max(from, head.start()) < head.committed()) {
+            return from;
+        }
+        // Only a leaf can record the replacement, so the last entry is sealed again.
+        if (head.start() == head.committed()) {
+            throw new CommandFailure("The new log is empty; accept the replacement when the log has an entry");
+        }
+        return from - 1;
+    }
+
+    /** Tests that the log reaches an offset, and that the entry before is the sealed one, if both still exist. */
+    private static Optional<String> differenceAt(long offset, Feed feed, FeedPage head, Sealer sealer)
+            throws IOException {
+        if (head.committed() < offset) {
+            return Optional.of("the log ends at offset " + head.committed() + ", not at " + offset + " or later");
+        }
+        Optional<Leaf> sealed = sealer.leafAt(offset - 1);
+        List<Leaf> found = sealed.isEmpty()
+                ? List.of()
+                : pages(feed, head, offset - 1, offset).next().leaves();
+        return found.isEmpty() || found.get(0).equals(sealed.get())
+                ? Optional.empty()
+                : Optional.of("entry " + (offset - 1) + " is not what was sealed");
+    }
+
+    private static LeafPages pages(Feed feed, FeedPage head, long from, long end) {
+        return new LeafPages(feed, Level.LINEARIZABLE, head.next().logId(), from, end);
+    }
+}

@@ -1,0 +1,140 @@
+package io.replicatedlog.cli.audit;
+
+import io.replicatedlog.cli.audit.Runs.Run;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Consumer;
+
+/** Compares one copy of the log with the evidence, in the order of the offsets, and reports in lines. Not thread-safe. */
+public final class Comparison {
+
+    /** Further differences are only counted. */
+    private static final int MAX_NAMED_DIFFERENCES = 10;
+
+    /** From the best to the worst. */
+    public enum Verdict {
+        MATCHES,
+        UNKNOWN,
+        DIFFERS;
+
+        public Verdict and(Verdict other) {
+            return compareTo(other) >= 0 ? this : other;
+        }
+    }
+
+    private final TiledTree tree;
+    private final List<Run> runs;
+    private final long end;
+    private final long keptSinceMs;
+    private final Consumer<String> report;
+
+    /** The lowest offset that is neither compared nor trimmed. */
+    private long next;
+
+    /** The number of the first run that may have {@link #next}. */
+    private int run;
+
+    private long matches;
+    private long differences;
+    private Verdict verdict = Verdict.MATCHES;
+
+    /** @param keptSinceMs entries with this timestamp or a later one must not be trimmed */
+    public Comparison(Evidence evidence, Runs runs, long keptSinceMs, Consumer<String> report) {
+        this.tree = evidence.tree();
+        this.runs = runs.current();
+        this.end = runs.end();
+        this.keptSinceMs = keptSinceMs;
+        this.report = report;
+    }
+
+    /** The offset after the last sealed entry. */
+    public long end() {
+        return end;
+    }
+
+    /** Notes that the copy has no more entries before this offset. */
+    public void trimmedBefore(long start) {
+        long until = Math.min(start, end);
+        if (until > next) {
+            report.accept(Words.entries(next, until) + " trimmed; not checked");
+            if (keptSinceMs < Long.MAX_VALUE) {
+                requireOld(next, until);
+            }
+            next = until;
+        }
+    }
+
+    /** Reads each leaf, because the clocks of the primaries can go back. */
+    private void requireOld(long from, long until) {
+        for (Run sealed : runs) {
+            for (long offset = Math.max(from, sealed.offset()); offset < Math.min(until, sealed.end()); offset++) {
+                long timestamp = Leaf.parse(tree.leaf(sealed.indexOf(offset))).timestamp();
+                if (timestamp >= keptSinceMs) {
+                    differs("entry " + offset + " was trimmed too early: it is from "
+                            + Instant.ofEpochMilli(timestamp));
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Compares the next entry of the copy. Ignores an entry that was never sealed. */
+    public void compare(Leaf found) {
+        next = found.offset() + 1;
+        while (run < runs.size() && runs.get(run).end() <= found.offset()) {
+            run++;
+        }
+        if (run == runs.size() || found.offset() < runs.get(run).offset()) {
+            return;
+        }
+        byte[] sealed = tree.leaf(runs.get(run).indexOf(found.offset()));
+        if (Arrays.equals(sealed, found.bytes())) {
+            matches++;
+        } else if (++differences <= MAX_NAMED_DIFFERENCES) {
+            differs("entry " + found.offset() + " is not what was sealed: " + difference(Leaf.parse(sealed), found));
+        }
+    }
+
+    private static String difference(Leaf sealed, Leaf found) {
+        StringJoiner parts = new StringJoiner(", ");
+        if (!sealed.messageHash().equals(found.messageHash())) {
+            parts.add("another message");
+        }
+        if (sealed.timestamp() != found.timestamp()) {
+            parts.add("another time");
+        }
+        if (!sealed.stream().equals(found.stream())) {
+            parts.add("another stream");
+        }
+        return parts.toString();
+    }
+
+    /** Notes that the log itself, and not only this copy, ends before {@link #end}. */
+    public void shortenedTo(long logEnd) {
+        differs("the log is shorter than what was sealed: " + Words.entries(logEnd, end) + " removed");
+    }
+
+    /** Notes that the rest of the copy cannot be compared. */
+    public void cannotTell(String cause) {
+        verdict = verdict.and(Verdict.UNKNOWN);
+        report.accept("cannot tell: " + cause);
+    }
+
+    private void differs(String finding) {
+        verdict = Verdict.DIFFERS;
+        report.accept(finding);
+    }
+
+    /** Reports the numbers. */
+    public Verdict finish() {
+        if (matches + differences > 0) {
+            report.accept(Words.count(matches, "entry matches", "entries match")
+                    + (differences == 0 ? "" : "; " + Words.count(differences, "differs", "differ")));
+        } else if (verdict == Verdict.MATCHES) {
+            cannotTell("no sealed entry is left to check");
+        }
+        return verdict;
+    }
+}

@@ -1,0 +1,73 @@
+package io.replicatedlog.cli.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Optional;
+
+/** Reads keys, checkpoints and receipts, also after an editor or a shell of Windows has saved them. */
+final class SavedText {
+
+    /** Enough for a receipt with 16 post-quantum signatures of witnesses, in UTF-16. */
+    static final int MAX_BYTES = 256 * 1024;
+
+    private SavedText() {}
+
+    /** The text with LF as line end, without a byte-order mark, and without white space around it. */
+    static String read(Path file) {
+        byte[] bytes = bytes(file, MAX_BYTES);
+        try {
+            String text =
+                    charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return plain(text).strip();
+        } catch (CharacterCodingException e) {
+            throw new EvidenceException(file + " is cut off, or is not saved as UTF-8");
+        }
+    }
+
+    static byte[] bytes(Path file, int maxBytes) {
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(maxBytes + 1);
+            if (bytes.length > maxBytes) {
+                throw new EvidenceException(file + " is too large: the limit is " + maxBytes / 1024 + " KiB");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new UncheckedIOException(FileSteps.named(file, e));
+        }
+    }
+
+    /** UTF-16 after its byte-order mark; otherwise UTF-8. */
+    static Charset charset(byte[] bytes) {
+        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        return mark == 0xFEFF || mark == 0xFFFE ? UTF_16 : UTF_8;
+    }
+
+    /** Removes a byte-order mark, and makes each line end an LF. */
+    static String plain(String text) {
+        return text.replaceFirst("^\uFEFF+", "").replaceAll("\r\n?", "\n");
+    }
+
+    static String base64(byte[] bytes) {
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    /** Empty unless {@link #base64} gives exactly this text; Java alone would ignore missing padding and unused bits. */
+    static Optional<byte[]> fromBase64(String text) {
+        try {
+            return Optional.of(Base64.getDecoder().decode(text))
+                    .filter(bytes -> base64(bytes).equals(text));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}

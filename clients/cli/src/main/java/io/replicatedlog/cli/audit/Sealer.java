@@ -1,0 +1,149 @@
+package io.replicatedlog.cli.audit;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The only writer of a directory of evidence. Added leaves count once {@link #commit} has replaced the checkpoint. Until
+ * then the old checkpoint stays valid, whenever the process or its machine ends. Not thread-safe. After a failure of the disk,
+ * only {@link #close} is allowed.
+ */
+public final class Sealer implements Closeable {
+
+    /** The system releases the lock on this file when its process ends. */
+    private static final String LOCK = "lock";
+
+    /** The id of the log that was sealed last. The file is not signed. */
+    private static final String LOG_ID = "log-id";
+
+    private final Path directory;
+    private final SignerKey key;
+    private final FileChannel lock;
+    private final DurableFiles files;
+    private final TileWriter tiles;
+    private final Runs runs;
+
+    /** As of the last commit. */
+    private Evidence evidence;
+
+    private String logId;
+
+    private Sealer(Path directory, SignerKey key, FileChannel lock, FileSteps steps) throws IOException {
+        this.directory = directory;
+        this.key = key;
+        this.lock = lock;
+        this.evidence = new Evidence(directory, key.verifier());
+        this.runs = evidence.runs();
+        this.logId = evidence.note(LOG_ID).strip();
+        this.files = new DurableFiles(directory, steps);
+        this.tiles = new TileWriter(evidence.tree(), files);
+    }
+
+    /** Locks the evidence, and checks that this key has signed its checkpoint. */
+    public static Sealer open(Path directory, Path keyFile) throws IOException {
+        return open(directory, keyFile, new FileSteps());
+    }
+
+    static Sealer open(Path directory, Path keyFile, FileSteps steps) throws IOException {
+        SignerKey key = SignerKey.read(keyFile, Evidence.verifierOf(directory));
+        FileChannel lock = FileChannel.open(directory.resolve(LOCK), CREATE, WRITE);
+        try {
+            if (!acquire(lock)) {
+                throw new IOException("Another seal is running on " + directory);
+            }
+            return new Sealer(directory, key, lock, steps);
+        } catch (IOException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    private static boolean acquire(FileChannel lock) throws IOException {
+        try {
+            return lock.tryLock() != null;
+        } catch (OverlappingFileLockException e) {
+            return false;
+        }
+    }
+
+    /** The number of committed leaves. */
+    public long size() {
+        return evidence.size();
+    }
+
+    /** The offset after that of the last added leaf. */
+    public long end() {
+        return runs.end();
+    }
+
+    /** The newest committed leaf with this offset. */
+    public Optional<Leaf> leafAt(long offset) throws IOException {
+        return evidence.leafAt(offset);
+    }
+
+    /** Empty if the id is unknown. */
+    public String logId() {
+        return logId;
+    }
+
+    /** Sets the id that the next commit stores. */
+    public void useLog(String id) {
+        logId = id;
+    }
+
+    public void add(Leaf leaf) {
+        if (!leaf.hasValidStream()) {
+            throw new EvidenceException("Entry " + leaf.offset() + " has an invalid name of a stream");
+        }
+        tiles.add(leaf.bytes());
+        runs.add(leaf.offset());
+    }
+
+    /** Forces all other files, and then replaces the checkpoint. */
+    public void commit() throws IOException {
+        byte[] root = tiles.finish();
+        putIfChanged(Evidence.RUNS, runs.text());
+        putIfChanged(LOG_ID, logId + "\n");
+        files.force();
+        if (tiles.size() > size()) {
+            requireExtension(tiles.size(), root);
+            files.put(
+                    Evidence.CHECKPOINT,
+                    Checkpoint.sign(tiles.size(), root, key).note().getBytes(UTF_8));
+            files.force();
+            evidence = new Evidence(directory, key.verifier());
+            tiles.deleteReplacedPartials();
+        }
+    }
+
+    private void putIfChanged(String name, String text) throws IOException {
+        if (!evidence.note(name).equals(text)) {
+            files.put(name, text.getBytes(UTF_8));
+        }
+    }
+
+    /** Proves from the written tiles that the new tree begins with the signed one. */
+    private void requireExtension(long size, byte[] root) {
+        Checkpoint old = evidence.checkpoint();
+        TiledTree written = new TiledTree(directory, size, root);
+        if (old.size() > 0
+                && !Proofs.isConsistent(
+                        old.size(), old.root(), Proofs.consistency(written, old.size(), size), size, root)) {
+            throw new EvidenceException("The new tree does not extend the checkpoint of " + directory);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        files.close();
+        lock.close();
+    }
+}
