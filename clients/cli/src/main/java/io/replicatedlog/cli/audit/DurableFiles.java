@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.Queue;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -14,21 +14,33 @@ import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
 /**
- * Replaces files below a directory, each one atomically. Several threads write, because a file system forces many files
- * together in about the time of one. Only one thread may call the methods. After a failure, only {@link #close} is allowed.
+ * Replaces files below a directory, each one atomically. It stores one batch of files in the background while the caller makes
+ * the next. Only one thread may call the methods. After a failure, only {@link #close} is allowed.
  */
 final class DurableFiles implements AutoCloseable {
 
-    private static final int WRITERS = 16;
-    private static final int MAX_PENDING_FILES = 256;
+    private static final int THREADS = 16;
+    private static final int BATCH_BYTES = 4 * 1024 * 1024;
 
     private final Path root;
     private final FileSteps steps;
-    private final ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
-    private final Queue<CompletableFuture<Void>> pending = new ArrayDeque<>();
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+
+    private List<NewFile> batch = new ArrayList<>();
+    private long batchBytes;
+
+    /** The previous batch. */
+    private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
 
     /** The directories above each new file: a killed process may have created any of them without forcing its name. */
     private final Set<Path> unforced = new HashSet<>();
+
+    private record NewFile(Path path, byte[] content) {
+
+        Path draft() {
+            return path.resolveSibling(path.getFileName() + ".new");
+        }
+    }
 
     @FunctionalInterface
     private interface Step {
@@ -40,7 +52,7 @@ final class DurableFiles implements AutoCloseable {
         this.steps = steps;
     }
 
-    /** Starts to write a file. A failure is thrown by a later call, at the latest by {@link #force}. */
+    /** Adds a file to the batch. A failure is thrown by a later call, at the latest by {@link #force}. */
     void put(String name, byte[] content) {
         Path file = root.resolve(name);
         Path directory = file.getParent();
@@ -50,28 +62,51 @@ final class DurableFiles implements AutoCloseable {
         for (Path above = directory; above != null && above.startsWith(root); above = above.getParent()) {
             unforced.add(above);
         }
-        if (pending.size() == MAX_PENDING_FILES) {
-            pending.remove().join();
+        batch.add(new NewFile(file, content));
+        batchBytes += content.length;
+        if (batchBytes >= BATCH_BYTES) {
+            startBatch();
         }
-        pending.add(CompletableFuture.runAsync(() -> run(file, () -> replace(file, content)), writers));
     }
 
-    private void replace(Path file, byte[] content) throws IOException {
-        Path draft = file.resolveSibling(file.getFileName() + ".new");
+    private void startBatch() {
+        stored.join();
+        List<NewFile> files = batch;
+        stored = CompletableFuture.runAsync(() -> store(files), threads);
+        batch = new ArrayList<>();
+        batchBytes = 0;
+    }
+
+    /** Files that are all written first, and then forced at the same time, share the writes of their directory or journal. */
+    private void store(List<NewFile> files) {
         try {
-            steps.write(draft, content);
-            steps.rename(draft, file);
-        } catch (IOException e) {
-            steps.delete(draft);
+            files.forEach(file -> run(file.path(), () -> steps.write(file.draft(), file.content())));
+            CompletableFuture.allOf(files.stream()
+                            .map(file -> CompletableFuture.runAsync(
+                                    () -> run(file.path(), () -> steps.force(file.draft())), threads))
+                            .toArray(CompletableFuture<?>[]::new))
+                    .join();
+            files.forEach(file -> run(file.path(), () -> steps.rename(file.draft(), file.path())));
+        } catch (RuntimeException e) {
+            deleteDrafts(files, e);
             throw e;
+        }
+    }
+
+    private void deleteDrafts(List<NewFile> files, RuntimeException cause) {
+        try {
+            for (NewFile file : files) {
+                steps.delete(file.draft());
+            }
+        } catch (IOException e) {
+            cause.addSuppressed(e);
         }
     }
 
     /** Returns when all files and their names are durable. */
     void force() {
-        while (!pending.isEmpty()) {
-            pending.remove().join();
-        }
+        startBatch();
+        stored.join();
         unforced.forEach(directory -> run(directory, () -> steps.force(directory)));
         unforced.clear();
     }
@@ -99,10 +134,10 @@ final class DurableFiles implements AutoCloseable {
         }
     }
 
-    /** Waits for the writers, so that none is left when the next seal gets the lock. */
+    /** Waits for the batch in the background, so that nothing is written when the next seal has the lock. */
     @Override
     public void close() {
-        pending.forEach(file -> file.exceptionally(failure -> null).join());
-        writers.shutdown();
+        stored.exceptionally(failure -> null).join();
+        threads.shutdown();
     }
 }

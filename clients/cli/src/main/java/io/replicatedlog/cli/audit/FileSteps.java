@@ -1,12 +1,9 @@
 package io.replicatedlog.cli.audit;
 
-import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -16,19 +13,8 @@ import java.nio.file.StandardCopyOption;
 /** The single steps that change the files of the evidence. Tests override them to fail at each one. Thread-safe. */
 class FileSteps {
 
-    /** The content is durable on return; the name is not. */
     void write(Path file, byte[] content) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, CREATE, TRUNCATE_EXISTING, WRITE)) {
-            writeAndForce(channel, content);
-        }
-    }
-
-    static void writeAndForce(FileChannel channel, byte[] content) throws IOException {
-        ByteBuffer rest = ByteBuffer.wrap(content);
-        while (rest.hasRemaining()) {
-            channel.write(rest);
-        }
-        channel.force(true);
+        Files.write(file, content);
     }
 
     void rename(Path from, Path to) throws IOException {
@@ -39,10 +25,11 @@ class FileSteps {
         Files.createDirectories(directory);
     }
 
-    /** Makes the names in a directory durable. Only POSIX systems can open a directory for that. */
-    void force(Path directory) throws IOException {
-        if (isPosix(directory)) {
-            try (FileChannel channel = FileChannel.open(directory, READ)) {
+    /** Makes the content of a file durable, or the names in a directory. Only POSIX systems can open a directory. */
+    void force(Path path) throws IOException {
+        boolean isDirectory = Files.isDirectory(path);
+        if (!isDirectory || isPosix(path)) {
+            try (FileChannel channel = FileChannel.open(path, isDirectory ? READ : WRITE)) {
                 channel.force(true);
             }
         }

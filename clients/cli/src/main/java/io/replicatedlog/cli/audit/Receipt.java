@@ -15,7 +15,8 @@ public final class Receipt {
     private Receipt() {}
 
     static String write(byte[] leaf, long index, List<byte[]> proof, Checkpoint checkpoint) {
-        StringBuilder text = new StringBuilder(FORMAT + "\nextra " + SavedText.base64(leaf) + "\nindex " + index + "\n");
+        StringBuilder text =
+                new StringBuilder(FORMAT + "\nextra " + SavedText.base64(leaf) + "\nindex " + index + "\n");
         proof.forEach(hash -> text.append(SavedText.base64(hash)).append('\n'));
         return text + "\n" + checkpoint.note();
     }
@@ -44,7 +45,8 @@ public final class Receipt {
         Checkpoint checkpoint = Checkpoint.open(text.substring(split + 2), key, file.toString());
         long index = Long.parseLong(head.group(2));
         if (!Proofs.isIncluded(Merkle.leaf(leaf), index, proof, checkpoint.size(), checkpoint.root())) {
-            throw new EvidenceException(file + " was changed: its proof does not lead from its entry to the signed root");
+            throw new EvidenceException(
+                    file + " was changed: its proof does not lead from its entry to the signed root");
         }
         return Leaf.parse(leaf);
     }
@@ -54,8 +56,8 @@ public final class Receipt {
         for (String line : lines.lines().toList()) {
             hashes.add(SavedText.fromBase64(line)
                     .filter(hash -> hash.length == Merkle.HASH_BYTES)
-                    .orElseThrow(() ->
-                            new EvidenceException(file + " is damaged: line " + (hashes.size() + 4) + " is not a hash")));
+                    .orElseThrow(() -> new EvidenceException(
+                            file + " is damaged: line " + (hashes.size() + 4) + " is not a hash")));
         }
         return hashes;
     }

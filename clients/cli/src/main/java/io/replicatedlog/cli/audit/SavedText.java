@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads keys, checkpoints and receipts, also after an editor or a shell of Windows has saved them. */
 final class SavedText {
@@ -22,13 +23,13 @@ final class SavedText {
 
     private SavedText() {}
 
-    /** The text with LF as line end, without a byte-order mark, and without white space around it. */
+    /** The text with LF as line end, and without a byte-order mark or white space around it and after its lines. */
     static String read(Path file) {
         byte[] bytes = bytes(file, MAX_BYTES);
         try {
             String text =
                     charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            return plain(text).strip();
+            return plain(text).strip().lines().map(String::stripTrailing).collect(Collectors.joining("\n"));
         } catch (CharacterCodingException e) {
             throw new EvidenceException(file + " is cut off, or is not saved as UTF-8");
         }

@@ -1,11 +1,8 @@
 package io.replicatedlog.cli.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
@@ -18,7 +15,6 @@ import java.security.Signature;
 import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
-import java.util.Set;
 import java.util.regex.Matcher;
 
 /** The auditor's private key. Its file has the text that Go's package {@code note} reads: {@code PRIVATE+KEY+name+id+key}. */
@@ -80,10 +76,12 @@ public final class SignerKey {
                 }
                 : new FileAttribute<?>[0];
         String text = PREFIX + verifier.label() + "+" + VerifierKey.encode(seed) + "\n";
-        FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), ownerOnly);
-        try (channel) {
-            FileSteps.writeAndForce(channel, text.getBytes(UTF_8));
-            new FileSteps().force(file.toAbsolutePath().getParent());
+        Files.createFile(file, ownerOnly);
+        try {
+            FileSteps steps = new FileSteps();
+            steps.write(file, text.getBytes(UTF_8));
+            steps.force(file);
+            steps.force(file.toAbsolutePath().getParent());
         } catch (IOException e) {
             Files.delete(file);
             throw FileSteps.named(file, e);
