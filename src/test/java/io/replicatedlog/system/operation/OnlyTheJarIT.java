@@ -42,9 +42,12 @@ class OnlyTheJarIT {
     private static final String ISSUE_TOKEN = """
             openssl genpkey -algorithm RSA -out key.pem 2>/dev/null && openssl pkey -in key.pem -pubout -out public.pem
             b64() { openssl base64 -A | tr '+/' '-_' | tr -d '='; }
-            signed=$(printf '{"alg":"RS256","typ":"JWT"}' | b64).$(printf \\
-              '{"iss":"me","sub":"a","upn":"a","groups":["log-admin"],"exp":%d}' $(($(date +%s) + 3600)) | b64)
-            echo "$signed.$(printf %s "$signed" | openssl dgst -sha256 -sign key.pem | b64)" >token
+            issue() {
+              signed=$(printf '{"alg":"RS256","typ":"JWT"}' | b64).$(printf \\
+                '{"iss":"me","sub":"a","upn":"a","groups":["%s"],"exp":%d}' "$1" $(($(date +%s) + 3600)) | b64)
+              echo "$signed.$(printf %s "$signed" | openssl dgst -sha256 -sign key.pem | b64)"
+            }
+            issue log-admin >token && issue log-reader >reader-token
             """;
 
     @TempDir
@@ -76,6 +79,7 @@ class OnlyTheJarIT {
             Process coming = member(3, Map.of("REPLICATEDLOG_NODES", url(0) + "," + url(1) + "," + url(3)));
 
             cook(manual.get(0));
+            audit();
             cook(new Recipe(
                     "REPLICATEDLOG_TOKEN_FILE= replicated-log status || echo $?", "replicated-log: …token…\n1"));
             cook(new Recipe("REPLICATEDLOG_CACERT= replicated-log status || echo $?", "replicated-log: …--cacert…\n1"));
@@ -101,6 +105,19 @@ class OnlyTheJarIT {
         runRestoredLog();
     }
 
+    /** Follows {@code docs/audit.md} as a reader who can reach only a secondary. */
+    private void audit() throws Exception {
+        cook(new Recipe("replicated-log status | awk '$2 == \"secondary\" {url = $1} END {print url}' >secondary", ""));
+        String url = Files.readString(folder.resolve("secondary")).strip();
+        assertThat(url).startsWith("https://");
+        String auditor = "export REPLICATEDLOG_TOKEN_FILE=reader-token REPLICATEDLOG_URL=" + url + "\n";
+        List<Recipe> page = Recipe.of(Path.of("docs/audit.md"));
+        assertThat(page).hasSize(2);
+        for (Recipe recipe : page) {
+            cook(new Recipe(auditor + recipe.script(), recipe.output()));
+        }
+    }
+
     /** In the default data directory, and with options for Java. */
     private void runRestoredLog() throws Exception {
         cook(new Recipe("mkdir home && mv restored home/replicated-log", ""));
@@ -111,6 +128,7 @@ class OnlyTheJarIT {
 
         cook(new Recipe(
                 "echo shipped | replicated-log append order-17; replicated-log read order-17", "paid\nshipped"));
+        cook(new Recipe("replicated-log audit verify evidence", "…entry 0 was trimmed; not checked\n…1 entry matches"));
         cook(new Recipe(
                 "curl -s $REPLICATEDLOG_URL/metrics | grep -E '^(memory_maxHeap|threadpool_size)' | sort",
                 "memory_maxHeap_bytes… 3.145728E8\nthreadpool_size…"));

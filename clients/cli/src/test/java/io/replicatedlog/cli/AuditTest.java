@@ -1,0 +1,437 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.cli.FakeLog.Entry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands of {@code audit}. In command lines, {@code @} is the test's folder; results have neither it nor the URL. */
+@Timeout(120)
+class AuditTest {
+
+    private static final String SEAL = "seal @evidence --key @key";
+    private static final String VERIFY = "verify @evidence --timeout 2";
+    private static final String DIFFERS = "The log is not what was sealed";
+    private static final String UNKNOWN = "Cannot tell";
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @TempDir
+    private Path folder;
+
+    private final FakeLog log = new FakeLog();
+    private boolean isTerminal;
+    private String verifier;
+
+    private record Result(int status, String out, String err) {}
+
+    @BeforeEach
+    void init() {
+        verifier = succeed("init @evidence --key @key --origin example.com/log").strip();
+        log.fillTo(20, "m");
+    }
+
+    @AfterEach
+    void stop() {
+        log.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "init @e",
+                "init @e --key @k --origin a+b",
+                "seal @evidence",
+                SEAL + " --accept-replaced",
+                SEAL + " --accept-replaced=-1",
+                VERIFY + " --keep 30",
+                VERIFY + " --url nonsense",
+                VERIFY + " --backup @b --url http://127.0.0.1:1",
+                "verify @evidence --timeout 0",
+                "prove @evidence x",
+                "check @a @b"
+            })
+    void shouldShowTheUsageForAWrongCommandLine(String line) {
+        Result result = run(line);
+
+        assertThat(result.err()).contains("Usage: replicated-log audit");
+        assertThat(result.status()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldSealVerifyProveAndCheckInAnyLocale() throws IOException {
+        log.fillTo(1_234, "m");
+        log.set(17, new Entry(1_000, "order-1", "paid"));
+        Files.writeString(folder.resolve("message"), "paid");
+        Locale before = Locale.getDefault();
+        Locale.setDefault(Locale.forLanguageTag("ar-EG"));
+        try {
+            assertThat(succeed(SEAL)).isEqualTo("sealed 1,234 new entries; 1,234 in all\n");
+            assertThat(succeed(SEAL)).isEqualTo("sealed 0 new entries; 1,234 in all\n");
+            log.fillTo(1_235, "m");
+            assertThat(succeed(SEAL)).isEqualTo("sealed 1 new entry; 1,235 in all\n");
+            log.fillTo(1_300, "m");
+
+            assertThat(succeed(VERIFY))
+                    .isEqualTo("evidence: 1,235 entries, signed by " + verifier.substring(0, 24)
+                            + "\nNODE: 1,235 entries match\n");
+            Files.writeString(folder.resolve("receipt"), succeed("prove @evidence 17"));
+            assertThat(succeed("check @receipt @message --verifier " + verifier))
+                    .isEqualTo(
+                            "message was sealed as entry 17 in stream order-1, with the time 1970-01-01T00:00:01Z\n");
+        } finally {
+            Locale.setDefault(before);
+        }
+        assertFailure(run("check @receipt @receipt --verifier " + verifier), 1, "is not the message");
+        assertFailure(run("check @message @message --verifier " + verifier), 1, "is not a receipt");
+        assertFailure(run("prove @evidence 1235"), 1, "Entry 1235 is not sealed");
+        assertFailure(run("prove @evidence 1235 --leaf"), 1, "Leaf 1235 is not sealed");
+    }
+
+    @Test
+    void shouldKeepThePrivateKeyToItsOwner() throws IOException {
+        Path file = folder.resolve("key");
+        String key = Files.readString(file).strip();
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+
+        assertThat(Stream.of(
+                        "seal @evidence --key " + key,
+                        "init @other --key " + key,
+                        VERIFY + " --verifier @key",
+                        VERIFY + " --verifier " + key,
+                        VERIFY + " --backup @key",
+                        "check @key @key --verifier " + verifier))
+                .allSatisfy(line -> {
+                    Result result = run(line);
+                    assertThat(result.status()).isNotZero();
+                    assertThat(result.out() + result.err()).doesNotContain(key.substring(key.length() - 20));
+                });
+        assertFailure(run("init @other --key @key"), 1, "key exists");
+        assertFailure(run("init @other --key @other/key"), 1, "Keep the private key outside");
+        assertFailure(run("init @evidence --key @new"), 1, "is not an empty directory");
+        assertThat(folder.resolve("new")).doesNotExist();
+        assertThat(file).hasContent(key);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
+        assertFailure(run(SEAL), 1, "chmod 600");
+    }
+
+    @Test
+    void shouldRefuseWrongKeys() throws IOException {
+        String other =
+                succeed("init @other --key @other-key --origin example.com/log").strip();
+        succeed(SEAL);
+        Files.writeString(folder.resolve("receipt"), succeed("prove @evidence 0"));
+        String check = "check @receipt @receipt --verifier ";
+
+        assertFailure(run("seal @evidence --key @other-key"), 1, "other-key is not the key of this evidence");
+        assertFailure(run("seal @evidence --key @evidence/verifier"), 1, "is not a private key");
+        assertFailure(run(VERIFY + " --verifier @other/verifier"), 1, "checkpoint is not signed with the key");
+        assertFailure(run(check + other), 1, "receipt is not signed with the key");
+        assertFailure(run(check + verifier.substring(0, 50)), 1, "is cut off");
+        assertFailure(run(check + "x" + verifier), 1, "its id does not match");
+        assertFailure(run(check + "@none"), 1, "neither a file nor");
+
+        Files.writeString(folder.resolve("evidence/verifier"), other);
+        assertFailure(run("seal @evidence --key @other-key"), 1, "checkpoint is not signed with the key");
+        succeed(VERIFY + " --verifier " + verifier);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"checkpoint", "tile/0/000.p/20", "tile/entries/000.p/20"})
+    void shouldNameDamagedEvidenceAndSignNothing(String name) throws IOException {
+        succeed(SEAL);
+        log.fillTo(30, "m");
+        Path file = folder.resolve("evidence").resolve(name);
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[17] ^= 1;
+        Files.write(file, bytes);
+        byte[] checkpoint = Files.readAllBytes(folder.resolve("evidence/checkpoint"));
+
+        for (String line : List.of(SEAL, VERIFY, "prove @evidence 3")) {
+            assertFailure(
+                    run(line), 1, "evidence/" + name + (name.equals("checkpoint") ? " was changed" : " is damaged"));
+        }
+        assertThat(folder.resolve("evidence/checkpoint")).hasBinaryContent(checkpoint);
+    }
+
+    @Test
+    void shouldVerifyEachNodeByItself() {
+        succeed(SEAL);
+        try (FakeLog forged = new FakeLog();
+                FakeLog behind = new FakeLog()) {
+            forged.fillTo(20, "m");
+            forged.set(3, new Entry(3, "", "other"));
+            forged.set(19, new Entry(0, "s", "m19"));
+            behind.fillTo(15, "m");
+            behind.hasMajority = false;
+
+            Result unknown = run(VERIFY + " --url " + behind.url() + "," + log.url());
+            Result differs = run(VERIFY + " --url " + log.url() + "," + forged.url() + "," + behind.url());
+
+            assertFailure(unknown, 3, UNKNOWN);
+            assertThat(unknown.out())
+                    .contains(
+                            behind.url() + ": cannot tell: the node is behind, at offset 15 of 20",
+                            behind.url() + ": 15 entries match\nNODE: 20 entries match\n");
+            assertFailure(differs, 1, DIFFERS);
+            assertThat(differs.out().replace(forged.url(), "FORGED")).contains("""
+                    NODE: 20 entries match
+                    FORGED: entry 3 is not what was sealed: another message
+                    FORGED: entry 19 is not what was sealed: another time, another stream
+                    FORGED: 18 entries match; 2 differ
+                    """);
+        }
+    }
+
+    @Test
+    void shouldNameTenDifferencesAndKeepItsVerdictIfNoOneReadsThem() {
+        succeed(SEAL);
+        IntStream.range(0, 15).forEach(offset -> log.set(offset, new Entry(offset, "", "other")));
+        OutputStream closed = new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                throw new IOException("Broken pipe");
+            }
+        };
+
+        assertThat(run(VERIFY).out()).hasLineCount(12).endsWith("5 entries match; 15 differ\n");
+        assertThat(run(VERIFY, closed, new ByteArrayOutputStream())).isEqualTo(1);
+    }
+
+    @Test
+    void shouldExitWithThreeWheneverItCannotTell() {
+        assertUnknown("no sealed entry is left to check");
+        succeed(SEAL);
+        assertFailure(run("verify @nowhere"), 3, "nowhere has no evidence");
+        assertFailure(run(VERIFY + " --token-file @none"), 3, "No such file");
+        assertFailure(run(VERIFY + " --backup @none"), 3, UNKNOWN);
+        assertFailure(run(VERIFY + " --backup @evidence/checkpoint"), 3, UNKNOWN);
+
+        log.forgery = page -> page.replace("'offset':7,", "'offset':6,");
+        assertUnknown("sent entry 6 in place of 7");
+        log.forgery = page -> page.replaceFirst("\\[.*]", "[]");
+        assertUnknown("no longer shows entry 0");
+        log.start = 20;
+        assertUnknown("no sealed entry is left to check");
+        log.close();
+        assertUnknown("Timed out");
+    }
+
+    private void assertUnknown(String cause) {
+        Result result = run(VERIFY);
+        assertFailure(result, 3, UNKNOWN);
+        assertThat(result.out()).contains("NODE: cannot tell: ", cause);
+    }
+
+    @Test
+    void shouldListTrimmedEntriesAndFindThoseThatAreTooYoung() {
+        log.set(6, new Entry(System.currentTimeMillis() - Duration.ofHours(25).toMillis(), "", "young"));
+        succeed(SEAL);
+        log.start = 5;
+        assertThat(succeed(VERIFY + " --keep 2d"))
+                .endsWith("NODE: entries 0 to 4 were trimmed; not checked\nNODE: 15 entries match\n");
+
+        log.beforePage = from -> log.start = 9;
+        assertThat(succeed(VERIFY + " --keep 1d"))
+                .endsWith("NODE: entries 5 to 8 were trimmed; not checked\nNODE: 11 entries match\n");
+
+        Result early = run(VERIFY + " --keep 26h");
+        assertFailure(early, 1, DIFFERS);
+        assertThat(early.out()).contains("NODE: entry 6 was trimmed too early");
+    }
+
+    @Test
+    void shouldStopAtAGapUntilItIsAcceptedAndShowItForEver() throws IOException {
+        log.start = 2;
+        assertFailure(run(SEAL), 1, "entries 0 to 1 were trimmed before any seal");
+        succeed(SEAL + " --accept-gap");
+        log.fillTo(30, "m");
+        log.start = 30;
+        assertThat(run(SEAL + " --accept-gap").err()).contains("the next seal needs --accept-gap too");
+        log.fillTo(40, "m");
+        assertFailure(run(SEAL), 1, "entries 20 to 29 were trimmed before any seal");
+
+        assertThat(succeed(SEAL + " --accept-gap")).isEqualTo("sealed 10 new entries; 28 in all\n");
+
+        assertThat(succeed("prove @evidence 31")).contains("\nindex 19\n");
+        assertFailure(run("prove @evidence 25"), 1, "Entry 25 is not sealed");
+        Files.writeString(folder.resolve("evidence/runs"), "leaf 0 offset 12\n");
+        log.start = 0;
+        assertThat(succeed(VERIFY)).endsWith("""
+                evidence: accepted gap: entries 0 to 1 were never sealed
+                evidence: accepted gap: entries 20 to 29 were never sealed
+                NODE: 28 entries match
+                """);
+    }
+
+    @Test
+    void shouldSignWhatItHasReadWhenATrimOvertakesIt() {
+        log.pageEntries = 5;
+        log.beforePage = from -> log.start = from < 10 ? 0 : 11;
+
+        assertFailure(run(SEAL), 1, "entry 10 was trimmed before any seal");
+        assertThat(succeed(SEAL + " --accept-gap")).isEqualTo("sealed 9 new entries; 19 in all\n");
+    }
+
+    @Test
+    void shouldSealNothingOfALogThatReplacesTheOneThatItReads() {
+        log.pageEntries = 5;
+        log.beforePage = from -> log.id = from < 10 ? log.id : "second";
+
+        assertFailure(run(SEAL), 1, "Another log");
+        assertFailure(run(SEAL), 1, "it has another id, second");
+        assertThat(succeed(VERIFY)).endsWith("NODE: 10 entries match\n");
+        assertThat(succeed(SEAL + " --accept-replaced 10")).isEqualTo("sealed 10 new entries; 20 in all\n");
+        assertThat(succeed(SEAL)).startsWith("sealed 0 ");
+    }
+
+    @Test
+    void shouldSealAReplacedLogAgainOnlyFromTheAcceptedOffset() throws IOException {
+        succeed(SEAL);
+        log.cutTo(15);
+        log.fillTo(25, "new");
+        log.set(2, new Entry(2, "", "smuggled"));
+        assertFailure(run(SEAL + " --accept-gap"), 1, "The log was replaced: entry 19 is not what was sealed");
+        assertFailure(run(SEAL + " --accept-replaced 21"), 1, "too high: the sealed entries end at offset 20");
+        assertFailure(run(SEAL + " --accept-replaced 16"), 1, "too high: entry 15 is not what was sealed");
+
+        assertThat(succeed(SEAL + " --accept-replaced 15")).isEqualTo("sealed 10 new entries; 30 in all\n");
+        assertThat(succeed(SEAL + " --accept-replaced 15")).isEqualTo("sealed 0 new entries; 30 in all\n");
+
+        assertThat(run(VERIFY).out()).endsWith("""
+                evidence: accepted replacement: entries 15 to 19 were superseded at leaf 20
+                NODE: entry 2 is not what was sealed: another message
+                NODE: 24 entries match; 1 differs
+                """);
+        for (Map.Entry<String, String> proof :
+                Map.of("17", "new17", "17 --leaf", "m17").entrySet()) {
+            Files.writeString(folder.resolve("receipt"), succeed("prove @evidence " + proof.getKey()));
+            Files.writeString(folder.resolve("message"), proof.getValue());
+            assertThat(succeed("check @receipt @message --verifier " + verifier))
+                    .contains("as entry 17,");
+        }
+    }
+
+    @Test
+    void shouldRecordAShortenedLogThatHasNoNewEntry() {
+        succeed(SEAL);
+        log.cutTo(15);
+        Result shortened = run(VERIFY);
+        assertFailure(shortened, 1, DIFFERS);
+        assertThat(shortened.out()).contains("shorter than what was sealed: entries 15 to 19 were removed");
+        assertFailure(run(SEAL), 1, "The log was replaced: the log ends at offset 15");
+
+        assertThat(succeed(SEAL + " --accept-replaced 15")).isEqualTo("sealed 1 new entry; 21 in all\n");
+
+        assertThat(succeed(VERIFY)).endsWith("NODE: 15 entries match\n");
+        log.cutTo(0);
+        assertFailure(run(SEAL + " --accept-replaced 0"), 1, "The new log is empty");
+    }
+
+    @Test
+    void shouldSealNoNameThatWouldBreakALeaf() {
+        log.set(4, new Entry(4, "a\\n5 5", "m"));
+
+        assertFailure(run(SEAL), 1, "Entry 4 has an invalid name of a stream");
+    }
+
+    @Test
+    void shouldSignWhileALongSealRunsAndShowItsProgressOnATerminal() {
+        log.fillTo(10_600, "m");
+        log.pageEntries = 200;
+        List<String> proofs = new CopyOnWriteArrayList<>();
+        log.beforePage = from -> {
+            if (from > 10_200) {
+                proofs.add(run("prove @evidence 9000").out());
+            }
+        };
+        isTerminal = true;
+
+        assertThat(run(SEAL).err()).startsWith("Sealing: 0 of 10,600 entries\n");
+
+        assertThat(proofs).first().asString().contains("example.com/log\n9900\n");
+        log.beforePage = from -> {};
+        log.pageEntries = 10_000;
+        assertThat(run(VERIFY).err()).contains("Checking evidence: 0 of 10,600", "Verifying NODE: 0 of 10,600");
+        isTerminal = false;
+        succeed(VERIFY);
+    }
+
+    @Test
+    void shouldFollowThroughAnOutageAndAcceptOnlyTheFirstGap() {
+        log.start = 1;
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        CompletableFuture<Integer> follower =
+                CompletableFuture.supplyAsync(() -> run(SEAL + " --follow --accept-gap --timeout 3", out, err));
+        await().atMost(PATIENCE).until(() -> out.toString(UTF_8).contains("19 in all"));
+
+        log.hasMajority = false;
+        await().atMost(PATIENCE).until(() -> err.toString(UTF_8).contains("No majority"));
+        log.fillTo(25, "m");
+        log.hasMajority = true;
+        await().atMost(PATIENCE).until(() -> out.toString(UTF_8).contains("sealed 5 new entries; 24 in all"));
+        synchronized (log) {
+            log.fillTo(30, "m");
+            log.start = 27;
+        }
+
+        assertThat(follower).succeedsWithin(PATIENCE).isEqualTo(1);
+        assertThat(err.toString(UTF_8)).startsWith("Waiting: ").contains("entries 25 to 26 were trimmed");
+    }
+
+    private static void assertFailure(Result result, int status, String cause) {
+        assertThat(result.err()).startsWith("replicated-log: ").contains(cause).hasLineCount(1);
+        assertThat(result.status()).isEqualTo(status);
+    }
+
+    private String succeed(String line) {
+        Result result = run(line);
+        assertThat(result).isEqualTo(new Result(0, result.out(), ""));
+        return result.out();
+    }
+
+    private Result run(String line) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        int status = run(line, out, err);
+        return new Result(status, shortened(out), shortened(err));
+    }
+
+    private String shortened(ByteArrayOutputStream text) {
+        return text.toString(UTF_8).replace(folder + "/", "").replace(log.url() + ":", "NODE:");
+    }
+
+    private int run(String line, OutputStream out, OutputStream err) {
+        Map<String, String> environment = Map.of("REPLICATEDLOG_URL", log.url());
+        return Program.run(
+                new Shell(InputStream.nullInputStream(), out, err, environment, any -> isTerminal),
+                Stream.of(("audit " + line).split(" "))
+                        .map(word -> word.replace("@", folder + "/"))
+                        .toArray(String[]::new));
+    }
+}

@@ -1,0 +1,111 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
+
+/** A node that answers reads of pages from a list, which the test can change as no honest node would. Guarded by its monitor. */
+final class FakeLog implements AutoCloseable {
+
+    record Entry(long timestamp, String stream, String message) {}
+
+    private final HttpServer server;
+    private final List<Entry> entries = new ArrayList<>();
+
+    volatile String id = "first";
+    volatile long start;
+    volatile int pageEntries = 10_000;
+    volatile boolean hasMajority = true;
+
+    /** Runs before each answer with entries, with the first offset. */
+    volatile LongConsumer beforePage = from -> {};
+
+    volatile UnaryOperator<String> forgery = UnaryOperator.identity();
+
+    FakeLog() {
+        try {
+            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        server.createContext("/api/v1/entries", this::answer);
+        server.start();
+    }
+
+    String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** Appends the messages {@code text} and their offsets; the timestamp is the offset too. */
+    synchronized void fillTo(int end, String text) {
+        while (entries.size() < end) {
+            entries.add(new Entry(entries.size(), "", text + entries.size()));
+        }
+    }
+
+    synchronized void set(int offset, Entry entry) {
+        entries.set(offset, entry);
+    }
+
+    synchronized void cutTo(int end) {
+        entries.subList(end, entries.size()).clear();
+    }
+
+    private synchronized void answer(HttpExchange exchange) throws IOException {
+        Map<String, String> query = new HashMap<>();
+        for (String parameter : exchange.getRequestURI().getQuery().split("&")) {
+            query.put(parameter.split("=")[0], parameter.split("=")[1]);
+        }
+        boolean isEnd = query.get("from").equals("end");
+        int from = isEnd ? entries.size() : Integer.parseInt(query.get("from"));
+        if (!isEnd) {
+            beforePage.accept(from);
+        }
+        String expectedId = exchange.getRequestHeaders().getFirst("Log-Id");
+        if (!hasMajority && query.get("level").equals("linearizable")) {
+            send(exchange, 503, "{'detail':'No majority'}");
+        } else if (expectedId != null && !expectedId.equals(id)) {
+            send(exchange, 409, "{'type':'log-replaced','detail':'Another log'}");
+        } else if (from < start) {
+            send(exchange, 410, "{'type':'trimmed','start':" + start + "}");
+        } else {
+            send(exchange, 200, forgery.apply(page(from, Integer.parseInt(query.get("limit")))));
+        }
+    }
+
+    private String page(int from, int limit) {
+        List<String> page = new ArrayList<>();
+        for (int offset = from; offset < entries.size() && page.size() < Math.min(limit, pageEntries); offset++) {
+            Entry entry = entries.get(offset);
+            page.add("{'offset':" + offset + ",'epoch':1,'timestamp':" + entry.timestamp() + ",'stream':'"
+                    + entry.stream() + "','message':'" + entry.message() + "'}");
+        }
+        return "{'entries':" + page + ",'next':" + (from + page.size()) + ",'start':" + start + ",'committed':"
+                + entries.size() + "}";
+    }
+
+    private void send(HttpExchange exchange, int status, String json) throws IOException {
+        try (exchange) {
+            byte[] body = json.replace('\'', '"').getBytes(UTF_8);
+            exchange.getResponseHeaders().add("Log-Id", id);
+            exchange.sendResponseHeaders(status, body.length);
+            exchange.getResponseBody().write(body);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+    }
+}
