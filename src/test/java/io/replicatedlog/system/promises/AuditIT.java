@@ -90,7 +90,7 @@ class AuditIT {
             assertThat(run(0, INIT + " && " + SEAL + " && " + VERIFY))
                     .contains(primary + ": 30 entries match", secondary + ": 30 entries match");
 
-            cluster.close();
+            cluster.nodes().forEach(LibertyNode::kill);
             forge(cluster.primary(), entries -> {});
             forge(cluster.secondary(1), entries -> entries.set(2, changed(entries.get(2), 0, "account-a", "pay 999")));
             cluster.heal();
