@@ -32,6 +32,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             CheckBackup.class,
             RestoreBackup.class,
             SalvageDirectory.class,
+            Audit.class,
             PrintCompletion.class
         })
 final class Program {
