@@ -15,6 +15,8 @@
   <modules>
     <module>clients/java</module>
     <module>clients/cli</module>
+    <module>clients/connector</module>
+    <!-- The last one, because its tests run the others. -->
     <module>server</module>
   </modules>
 
@@ -30,6 +32,8 @@
     <jakartaee.version>11.0.0</jakartaee.version>
     <microprofile-metrics.version>5.1.1</microprofile-metrics.version>
     <microprofile.version>7.1</microprofile.version>
+    <reactive-messaging.version>3.0.1</reactive-messaging.version>
+    <reactive-streams-operators.version>3.0.1</reactive-streams-operators.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.3</jackson.version>
@@ -53,6 +57,7 @@
     <arquillian-liberty.version>2.1.3</arquillian-liberty.version>
     <microshed.version>0.9.2</microshed.version>
     <parsson.version>1.1.7</parsson.version>
+    <yasson.version>3.0.4</yasson.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <lincheck.version>3.7</lincheck.version>

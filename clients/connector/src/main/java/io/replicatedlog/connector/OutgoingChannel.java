@@ -1,0 +1,117 @@
+package io.replicatedlog.connector;
+
+import static java.util.logging.Level.SEVERE;
+import static java.util.logging.Level.WARNING;
+
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogStream;
+import jakarta.json.bind.Jsonb;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
+import org.eclipse.microprofile.reactive.messaging.Message;
+import org.reactivestreams.Subscriber;
+import org.reactivestreams.Subscription;
+
+/**
+ * Appends the messages of an outgoing channel in their order, and acknowledges each one when the log has stored it.
+ *
+ * <p>Thread-safe without a lock: at most one message is requested at a time.
+ */
+final class OutgoingChannel implements Subscriber<Message<?>> {
+
+    /** The limit of messages without an answer. The client's limit of bytes applies too. */
+    static final int MAX_UNDER_WAY = 512;
+
+    private static final Logger LOG = Logger.getLogger(LogConnector.class.getName());
+
+    private final String channel;
+    private final LogStream stream;
+    private final LogClient log;
+    private final Jsonb jsonb;
+    private final Executor executor;
+
+    private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
+    private final AtomicInteger underWay = new AtomicInteger();
+
+    /** Sends no request. */
+    OutgoingChannel(Attributes attributes, LogClient log, Jsonb jsonb, Executor executor) {
+        this.channel = attributes.channel();
+        this.stream = attributes.stream(log::stream);
+        this.log = log;
+        this.jsonb = jsonb;
+        this.executor = executor;
+    }
+
+    void start() {
+        subscription.thenRunAsync(this::requestNext, executor);
+    }
+
+    /** The client still answers the messages that are under way. */
+    void stop() {
+        subscription.thenAccept(Subscription::cancel);
+    }
+
+    @Override
+    public void onSubscribe(Subscription offered) {
+        if (!subscription.complete(Objects.requireNonNull(offered))) {
+            offered.cancel();
+        }
+    }
+
+    /** A request may run a method of the application that blocks, so no callback of the client requests. */
+    private void requestNext() {
+        CompletableFuture<Void> ready = log.ready().toCompletableFuture();
+        if (ready.isDone()) {
+            subscription.join().request(1);
+        } else {
+            ready.whenCompleteAsync((any, failure) -> subscription.join().request(1), executor);
+        }
+    }
+
+    @Override
+    public void onNext(Message<?> message) {
+        boolean hasRoom = underWay.incrementAndGet() < MAX_UNDER_WAY;
+        append(message.getPayload()).whenComplete((any, failure) -> answer(message, failure));
+        if (hasRoom) {
+            requestNext();
+        }
+    }
+
+    private CompletionStage<?> append(Object payload) {
+        try {
+            Objects.requireNonNull(payload, "The payload is null");
+            return stream.append(payload instanceof String text ? text : jsonb.toJson(payload));
+        } catch (RuntimeException | StackOverflowError e) { // for example too large, or an object that contains itself
+            return CompletableFuture.failedStage(e);
+        }
+    }
+
+    private void answer(Message<?> message, Throwable failure) {
+        if (underWay.getAndDecrement() == MAX_UNDER_WAY) {
+            executor.execute(this::requestNext);
+        }
+        if (failure == null) {
+            message.ack();
+        } else {
+            Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
+            // The nack of a plain payload does nothing.
+            LOG.log(WARNING, () -> "Channel " + channel + " failed to append a message: " + reason);
+            message.nack(reason);
+        }
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        LOG.log(SEVERE, failure, () -> "Channel " + channel + " appends no further messages: its source has failed");
+    }
+
+    @Override
+    public void onComplete() {
+        // The messages that are under way still get their answers.
+    }
+}
