@@ -19,8 +19,9 @@ RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:cre
 RUN TLS=on CLIENT_AUTHENTICATION=jwt TELEMETRY=on \
       target/liberty/wlp/bin/server package replicated-log --include=minify --archive=/build/minified.jar && \
     mkdir /node && cd /node && jar xf /build/minified.jar wlp && chmod +x wlp/bin/server
-# The commands.
+# The commands. Maven reads the POM of every module, also of those that it does not build.
 COPY clients/ clients/
+COPY examples/ examples/
 RUN mvn -q -B -pl clients/cli -am compile -Dmaven.test.skip -Dspotless.check.skip
 
 FROM ${BASE}

@@ -16,6 +16,8 @@
     <module>clients/java</module>
     <module>clients/cli</module>
     <module>clients/connector</module>
+    <module>examples/shop/orders</module>
+    <module>examples/shop/billing</module>
     <!-- The last one, because its tests run the others. -->
     <module>server</module>
   </modules>
@@ -37,6 +39,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.3</jackson.version>
+    <h2.version>2.5.252</h2.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>
@@ -266,6 +269,7 @@
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
+              <include>examples/*/*/src/**/*.java</include>
             </includes>
             <palantirJavaFormat>
               <version>${palantir-java-format.version}</version>

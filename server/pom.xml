@@ -494,6 +494,31 @@
         </plugins>
       </build>
     </profile>
+    <!-- ShopIT needs the connector. So does `mvn liberty:dev`, which resolves the shop's dependencies although it skips the shop.
+         ./cluster builds without it. -->
+    <profile>
+      <id>connector</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-connector</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- What ./lab brokers measures this log beside. -->
     <profile>
       <id>peers</id>

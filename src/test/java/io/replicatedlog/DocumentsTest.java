@@ -26,7 +26,15 @@ class DocumentsTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     static Stream<Path> pages() throws IOException {
-        return files(".md", "docs", "kube", "README.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md");
+        return files(
+                ".md",
+                "docs",
+                "kube",
+                "README.md",
+                "CONTRIBUTING.md",
+                "CHANGELOG.md",
+                "SECURITY.md",
+                "examples/shop/README.md");
     }
 
     @ParameterizedTest

@@ -100,16 +100,6 @@ class JakartaClientIT {
     }
 
     @Test
-    void shouldAppendWithTheInjectedClient() {
-        Answer answer = shop.client().post("/orders", "a book");
-
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        long offset = Long.parseLong(answer.body());
-        assertThat(cluster.primary().client().get("/api/v1/entries/" + offset).body())
-                .contains("a book");
-    }
-
-    @Test
     void shouldCompleteAppendsInTheContextOfTheApplication() {
         assertThat(shop.client().post("/orders/context", "").body()).isEqualTo("orders EUR true");
     }

@@ -1,0 +1,64 @@
+package shop.orders;
+
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.FormParam;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.Response.Status;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.eclipse.microprofile.reactive.messaging.Channel;
+import org.eclipse.microprofile.reactive.messaging.Emitter;
+
+/** The HTTP interface. The log stores each command in the audit trail first, also a command that is then refused. */
+@Path("/orders/{id: [A-Za-z0-9-]{1,40}}")
+@Produces(MediaType.TEXT_PLAIN)
+@ApplicationScoped
+public class OrdersResource {
+
+    public record Command(String command, String order) {}
+
+    @Inject
+    private Orders orders;
+
+    @Inject
+    @Channel("audit")
+    private Emitter<Command> audit;
+
+    @POST
+    public CompletionStage<Response> place(@PathParam("id") String id, @FormParam("cents") long cents) {
+        if (cents < 1) {
+            return CompletableFuture.completedStage(answer(Status.BAD_REQUEST, "cents must be 1 or more"));
+        }
+        return audit.send(new Command("place", id))
+                .thenCompose(stored -> orders.place(id, cents))
+                .thenApply(done -> done ? answer(Status.CREATED, "placed") : answer(Status.CONFLICT, "exists already"));
+    }
+
+    @POST
+    @Path("shipment")
+    public CompletionStage<Response> ship(@PathParam("id") String id) {
+        return audit.send(new Command("ship", id))
+                .thenCompose(stored -> orders.ship(id))
+                .thenApply(done -> done
+                        ? answer(Status.CREATED, "shipped")
+                        : answer(Status.CONFLICT, "not billed, or shipped already"));
+    }
+
+    @GET
+    @Produces(MediaType.APPLICATION_JSON)
+    public CompletionStage<List<Event>> history(@PathParam("id") String id) {
+        return orders.history(id);
+    }
+
+    private static Response answer(Status status, String text) {
+        return Response.status(status).entity(text + "\n").build();
+    }
+}
