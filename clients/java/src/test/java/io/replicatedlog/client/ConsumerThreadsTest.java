@@ -35,7 +35,7 @@ class ConsumerThreadsTest {
     private LogClient log;
 
     /** The status of the answers to positions. */
-    private volatile int status = 200;
+    private final AtomicInteger status = new AtomicInteger(200);
 
     @BeforeEach
     void start() throws IOException {
@@ -60,7 +60,7 @@ class ConsumerThreadsTest {
 
     private void append(HttpExchange exchange) throws IOException {
         String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-        int answer = status;
+        int answer = status.get();
         if (!body.contains("consumer:billing")) {
             node.awaitClose();
         } else if (answer == 200) {
@@ -136,20 +136,20 @@ class ConsumerThreadsTest {
 
     @Test
     void shouldSayWhyItWaitsForAReadOnlyLog() {
-        status = 503;
+        status.set(503);
 
         LogConsumer consumer = log.consume("billing", "orders", entry -> handled.add(entry.offset()));
 
         await().atMost(SOON).until(() -> consumer.failure().orElse("").contains("The node says no"));
         assertThat(handled).isEmpty();
-        status = 200;
+        status.set(200);
         await().atMost(SOON).until(() -> handled.size() == 2);
         assertThat(consumer.failure()).isEmpty();
     }
 
     @Test
     void shouldEndIfItMayNotWrite() {
-        status = 403;
+        status.set(403);
 
         LogConsumer consumer = log.consume("billing", "orders", entry -> handled.add(entry.offset()));
 

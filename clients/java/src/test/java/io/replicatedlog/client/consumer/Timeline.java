@@ -24,11 +24,11 @@ final class Timeline {
 
     void pass(long durationMs) {
         long endMs = nowMs + durationMs;
+        after(durationMs, () -> {}); // the time also passes without other tasks
         while (!tasks.isEmpty() && tasks.element().atMs() <= endMs) {
             Task next = tasks.remove();
             nowMs = next.atMs();
             next.action().run();
         }
-        nowMs = endMs;
     }
 }
