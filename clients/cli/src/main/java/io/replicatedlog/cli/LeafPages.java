@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Reads a range of one log as leaves, and fetches each page while the caller handles the one before. It does not trust a node
- * to send the offsets that were asked for. Not thread-safe.
+ * to send the offsets that were asked for, or to trim only the start of its log. Not thread-safe.
  */
 final class LeafPages {
 
@@ -31,11 +31,16 @@ final class LeafPages {
     private long next;
     private CompletableFuture<FeedPage> fetched;
 
-    LeafPages(Feed feed, Level level, String logId, long from, long end) {
+    /** The entries below were skipped because the node called them trimmed. The start of a log never goes back. */
+    private long claimedStart;
+
+    /** @param claimedStart the start of the log if that has determined {@code from}; otherwise 0 */
+    LeafPages(Feed feed, Level level, String logId, long claimedStart, long from, long end) {
         this.feed = feed;
         this.level = level;
         this.logId = logId;
         this.end = end;
+        this.claimedStart = claimedStart;
         fetch(from, ReadEntries.FIRST_PAGE_ENTRIES);
     }
 
@@ -58,9 +63,11 @@ final class LeafPages {
             if (!e.type().equals("trimmed") || start <= from) {
                 throw e;
             }
+            claimedStart = start;
             fetch(start, ReadEntries.FIRST_PAGE_ENTRIES);
             return new Page(from, start, List.of());
         }
+        requireClaimedStart(page);
         int count = (int) Math.min(page.entries().size(), end - from);
         if (count == 0) {
             throw new CommandFailure("The node no longer shows entry " + from);
@@ -75,6 +82,20 @@ final class LeafPages {
             leaves.add(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message()));
         }
         return new Page(from, from, leaves);
+    }
+
+    /** Asks for the start once more, because no page follows a trim of the last entries in the range. */
+    void confirmStart() {
+        if (claimedStart > 0) {
+            requireClaimedStart(head(feed, level));
+        }
+    }
+
+    private void requireClaimedStart(FeedPage page) {
+        if (page.start() < claimedStart) {
+            throw new CommandFailure("The node called the entries below " + claimedStart
+                    + " trimmed, but its log now starts at offset " + page.start());
+        }
     }
 
     private void fetch(long from, int limit) {

@@ -106,7 +106,11 @@ final class SealLog implements Callable<Integer> {
     /** Seals up to the end in {@code head}. If the nodes fail, it signs the entries that it has read. */
     private void seal(Feed feed, FeedPage head, Sealer sealer) throws IOException {
         long from = firstToSeal(feed, head, sealer);
-        sealer.useLog(head.next().logId());
+        boolean isSuperseding = from < sealer.end();
+        long size = sealer.size();
+        if (isSuperseding && from == head.committed()) {
+            repeatLeafBefore(from, sealer);
+        }
         LeafPages pages = pages(feed, head, from, head.committed());
         EntryProgress progress = new EntryProgress(shell, "Sealing", head.committed() - from);
         try {
@@ -114,7 +118,9 @@ final class SealLog implements Callable<Integer> {
                 LeafPages.Page page = pages.next();
                 progress.accept(page.start() - from);
                 requireNoGap(page);
-                page.leaves().forEach(sealer::add);
+                if (!page.leaves().isEmpty()) {
+                    add(page, head, sealer);
+                }
                 if (count % PAGES_PER_CHECKPOINT == 0) {
                     sealer.commit();
                 }
@@ -123,6 +129,10 @@ final class SealLog implements Callable<Integer> {
             sealer.commit();
             throw e;
         }
+        if (isSuperseding && sealer.addedSize() == size) {
+            throw noEntryToSeal();
+        }
+        sealer.useLog(head.next().logId());
         sealer.commit();
         // The options accept what is there now, and nothing that --follow meets later.
         replacedFrom = null;
@@ -140,38 +150,58 @@ final class SealLog implements Callable<Integer> {
         }
     }
 
+    private void add(LeafPages.Page page, FeedPage head, Sealer sealer) {
+        if (page.start() > sealer.end()) {
+            shell.print("accepted gap: " + Words.entries(sealer.end(), page.start()) + " never sealed");
+        }
+        page.leaves().forEach(sealer::add);
+        // Only now, so that a seal which fails before leaves the replacement to be accepted again.
+        sealer.useLog(head.next().logId());
+    }
+
+    /** Only a leaf can record a replacement. The leaf comes from the evidence: the auditor has accepted no change of it. */
+    private static void repeatLeafBefore(long offset, Sealer sealer) throws IOException {
+        sealer.add(sealer.leafAt(offset - 1).orElseThrow(SealLog::noEntryToSeal));
+    }
+
+    private static CommandFailure noEntryToSeal() {
+        return new CommandFailure("The new log has no entry to seal; accept the replacement when it has a new one");
+    }
+
     private long firstToSeal(Feed feed, FeedPage head, Sealer sealer) throws IOException {
         long end = sealer.end();
         Optional<String> difference = differenceAt(end, feed, head, sealer);
         String id = head.next().logId();
         boolean hasOtherId = end > 0 && !id.isEmpty() && !sealer.logId().isEmpty() && !id.equals(sealer.logId());
-        if (difference.isEmpty() && !hasOtherId) {
-            return end;
+        boolean isReplaced = difference.isPresent() || hasOtherId;
+        if (replacedFrom != null) {
+            requireAcceptable(replacedFrom, isReplaced, feed, head, sealer);
+            return replacedFrom;
         }
-        if (replacedFrom == null) {
+        if (isReplaced) {
             throw new CommandFailure("The log was replaced: " + difference.orElse("it has another id, " + id)
-                    + ". Run audit verify; to continue, use --accept-replaced with the first offset that differs"
-                    + (difference.isEmpty() ? ", or with " + end + " if none does" : ""));
+                    + ". Run audit verify; to continue, use --accept-replaced with the lowest offset that differs or"
+                    + " was removed" + (difference.isEmpty() ? ", or with " + end + " if there is none" : ""));
         }
-        return acceptedStart(feed, head, sealer);
+        return end;
     }
 
-    private long acceptedStart(Feed feed, FeedPage head, Sealer sealer) throws IOException {
-        long from = replacedFrom;
+    /** @param isReplaced whether the id or the end of the log shows a replacement */
+    private static void requireAcceptable(long from, boolean isReplaced, Feed feed, FeedPage head, Sealer sealer)
+            throws IOException {
         Optional<String> earlier = from > sealer.end()
                 ? Optional.of("the sealed entries end at offset " + sealer.end())
                 : differenceAt(from, feed, head, sealer);
         if (earlier.isPresent()) {
             throw new CommandFailure("--accept-replaced " + from + " is too high: " + earlier.get());
         }
-        if (from == sealer.end() || Math.max(from, head.start()) < head.committed()) {
-            return from;
+        if (!isReplaced && (from == sealer.end() || !differs(from, sealer.leafAt(from), feed, head))) {
+            throw new CommandFailure("--accept-replaced " + from + " has nothing to accept: no sealed entry differs"
+                    + " at that offset. Name the lowest offset that differs, or seal without the option");
         }
-        // Only a leaf can record the replacement, so the last entry is sealed again.
-        if (head.start() == head.committed()) {
+        if (from < sealer.end() && head.start() >= head.committed()) {
             throw new CommandFailure("The new log is empty; accept the replacement when the log has an entry");
         }
-        return from - 1;
     }
 
     /** Tests that the log reaches an offset, and that the entry before is the sealed one, if both still exist. */
@@ -181,15 +211,18 @@ final class SealLog implements Callable<Integer> {
             return Optional.of("the log ends at offset " + head.committed() + ", not at " + offset + " or later");
         }
         Optional<Leaf> sealed = sealer.leafAt(offset - 1);
-        List<Leaf> found = sealed.isEmpty()
-                ? List.of()
-                : pages(feed, head, offset - 1, offset).next().leaves();
-        return found.isEmpty() || found.get(0).equals(sealed.get())
-                ? Optional.empty()
-                : Optional.of("entry " + (offset - 1) + " is not what was sealed");
+        return sealed.isPresent() && differs(offset - 1, sealed, feed, head)
+                ? Optional.of("entry " + (offset - 1) + " is not what was sealed")
+                : Optional.empty();
+    }
+
+    /** Returns whether the log still has an entry at this offset, and that is not the sealed one. */
+    private static boolean differs(long offset, Optional<Leaf> sealed, Feed feed, FeedPage head) {
+        List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
+        return !found.isEmpty() && !sealed.equals(Optional.of(found.get(0)));
     }
 
     private static LeafPages pages(Feed feed, FeedPage head, long from, long end) {
-        return new LeafPages(feed, Level.LINEARIZABLE, head.next().logId(), from, end);
+        return new LeafPages(feed, Level.LINEARIZABLE, head.next().logId(), 0, from, end);
     }
 }

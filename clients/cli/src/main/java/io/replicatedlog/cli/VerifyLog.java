@@ -13,6 +13,7 @@ import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogClientBuilder;
 import io.replicatedlog.client.LogException;
 import io.replicatedlog.log.Entry;
 import java.io.IOException;
@@ -68,6 +69,9 @@ final class VerifyLog implements Callable<Integer> {
             description = "The verifier key, or a file with it. Default: the key in EVIDENCE.")
     String verifier;
 
+    /** Of the copies so far. */
+    private Verdict verdict = Verdict.MATCHES;
+
     VerifyLog(Shell shell) {
         this.shell = shell;
     }
@@ -83,7 +87,7 @@ final class VerifyLog implements Callable<Integer> {
         } catch (ParameterException e) {
             throw e;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            return fail(UNKNOWN, CommandFailure.explain(e));
+            return fail(verdict == Verdict.DIFFERS ? DIFFERS : UNKNOWN, CommandFailure.explain(e));
         }
     }
 
@@ -99,7 +103,6 @@ final class VerifyLog implements Callable<Integer> {
     }
 
     private int verify(List<String> copies, long keptSinceMs, Optional<VerifierKey> key) throws IOException {
-        Verdict verdict = Verdict.MATCHES;
         try {
             Evidence evidence = new Evidence(directory, key.isPresent() ? key.get() : Evidence.verifierOf(directory));
             Runs runs = evidence.checkAll(new EntryProgress(shell, "Checking " + directory, evidence.size()));
@@ -108,8 +111,12 @@ final class VerifyLog implements Callable<Integer> {
             runs.breaks().forEach(line -> report(directory + ": " + line));
             for (String copy : copies) {
                 Comparison comparison = new Comparison(evidence, runs, keptSinceMs, line -> report(copy + ": " + line));
-                compare(copy, comparison);
-                verdict = verdict.and(comparison.finish());
+                try {
+                    compare(copy, comparison);
+                    comparison.finish(backup != null);
+                } finally {
+                    verdict = verdict.and(comparison.verdict());
+                }
             }
         } catch (EvidenceException e) {
             return fail(DIFFERS, e.getMessage());
@@ -121,21 +128,25 @@ final class VerifyLog implements Callable<Integer> {
         };
     }
 
+    /** Whatever a copy causes is its own result, so that it cannot hide a finding in another copy. */
     private void compare(String copy, Comparison comparison) {
+        // The client knows only this node, and so cannot fail over to another copy.
+        LogClientBuilder node = backup == null ? connection.client(List.of(copy)) : null;
         try {
-            if (backup == null) {
-                compareNode(copy, comparison);
+            if (node != null) {
+                compareNode(copy, node, comparison);
             } else {
                 compareBackup(comparison);
             }
-        } catch (LogException | CommandFailure | IOException e) {
+        } catch (EvidenceException e) {
+            throw e;
+        } catch (IOException | RuntimeException | OutOfMemoryError e) {
             comparison.cannotTell(CommandFailure.explain(e));
         }
     }
 
-    /** The client knows only this node, and so cannot fail over to another copy. */
-    private void compareNode(String url, Comparison comparison) {
-        try (LogClient log = connection.client(List.of(url)).build()) {
+    private void compareNode(String url, LogClientBuilder node, Comparison comparison) {
+        try (LogClient log = node.build()) {
             Feed feed = log.feed();
             FeedPage head = LeafPages.head(feed, Level.COMMITTED);
             if (head.committed() < comparison.end()) {
@@ -143,7 +154,8 @@ final class VerifyLog implements Callable<Integer> {
             }
             long end = Math.min(head.committed(), comparison.end());
             comparison.trimmedBefore(head.start());
-            LeafPages pages = new LeafPages(feed, Level.COMMITTED, head.next().logId(), head.start(), end);
+            LeafPages pages =
+                    new LeafPages(feed, Level.COMMITTED, head.next().logId(), head.start(), head.start(), end);
             EntryProgress progress = new EntryProgress(shell, "Verifying " + url, end - head.start());
             while (pages.hasNext()) {
                 LeafPages.Page page = pages.next();
@@ -151,6 +163,7 @@ final class VerifyLog implements Callable<Integer> {
                 comparison.trimmedBefore(page.start());
                 page.leaves().forEach(comparison::compare);
             }
+            pages.confirmStart();
         }
     }
 
@@ -178,7 +191,7 @@ final class VerifyLog implements Callable<Integer> {
         long end = Math.min(content.end(), comparison.end());
         comparison.trimmedBefore(content.start());
         EntryProgress progress = new EntryProgress(shell, "Verifying " + backup, content.end() - content.start());
-        BackupFile.finished(backup, records -> {
+        BackupFile.Content compared = BackupFile.finished(backup, records -> {
             progress.accept(records.first() - content.start());
             for (Entry entry : records) {
                 if (entry.offset() < end) {
@@ -186,7 +199,9 @@ final class VerifyLog implements Callable<Integer> {
                 }
             }
         });
-        if (end < comparison.end()) {
+        if (!compared.equals(content)) {
+            comparison.cannotTell("the backup changed while it was read");
+        } else if (end < comparison.end()) {
             comparison.cannotTell(Words.entries(end, comparison.end()) + " sealed, but the backup ends before");
         }
     }

@@ -5,21 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.cli.FakeLog.Entry;
+import io.replicatedlog.log.RecordFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -208,6 +213,41 @@ class AuditTest {
     }
 
     @Test
+    void shouldFindADifferenceBeforeAndAfterANodeThatAnswersNonsense() {
+        succeed(SEAL);
+        log.set(3, new Entry(3, "", "other"));
+        try (FakeLog liar = new FakeLog()) {
+            liar.fillTo(20, "m");
+            liar.start = -2;
+
+            for (String urls : List.of(liar.url() + "," + log.url(), log.url() + "," + liar.url())) {
+                Result result = run(VERIFY + " --url " + urls);
+
+                assertFailure(result, 1, DIFFERS);
+                assertThat(result.out())
+                        .contains(liar.url() + ": cannot tell: ", "NODE: entry 3 is not what was sealed");
+            }
+        }
+    }
+
+    @Test
+    void shouldKeepAFindingThatItCannotPrint() {
+        succeed(SEAL);
+        log.set(3, new Entry(3, "", "other"));
+        OutputStream failing = new ByteArrayOutputStream() {
+            @Override
+            public void write(byte[] bytes, int from, int length) {
+                super.write(bytes, from, length);
+                if (toString(UTF_8).contains("entry 3")) {
+                    throw new IllegalStateException("No more output");
+                }
+            }
+        };
+
+        assertThat(run(VERIFY, failing, new ByteArrayOutputStream())).isEqualTo(1);
+    }
+
+    @Test
     void shouldNameTenDifferencesAndKeepItsVerdictIfNoOneReadsThem() {
         succeed(SEAL);
         IntStream.range(0, 15).forEach(offset -> log.set(offset, new Entry(offset, "", "other")));
@@ -275,17 +315,104 @@ class AuditTest {
         log.fillTo(40, "m");
         assertFailure(run(SEAL), 1, "entries 20 to 29 were trimmed before any seal");
 
-        assertThat(succeed(SEAL + " --accept-gap")).isEqualTo("sealed 10 new entries; 28 in all\n");
+        assertThat(succeed(SEAL + " --accept-gap"))
+                .isEqualTo("accepted gap: entries 20 to 29 were never sealed\nsealed 10 new entries; 28 in all\n");
 
         assertThat(succeed("prove @evidence 31")).contains("\nindex 19\n");
         assertFailure(run("prove @evidence 25"), 1, "Entry 25 is not sealed");
         Files.writeString(folder.resolve("evidence/runs"), "leaf 0 offset 12\n");
-        log.start = 0;
         assertThat(succeed(VERIFY)).endsWith("""
                 evidence: accepted gap: entries 0 to 1 were never sealed
                 evidence: accepted gap: entries 20 to 29 were never sealed
-                NODE: 28 entries match
+                NODE: entries 0 to 29 were trimmed; not checked
+                NODE: 10 entries match
                 """);
+    }
+
+    @Test
+    void shouldReportEntriesInsideAnAcceptedGap() throws IOException {
+        log.start = 5;
+        succeed(SEAL + " --accept-gap");
+        log.start = 2;
+        Files.write(folder.resolve("old"), backup(2, 20));
+        String unsealed = "3 entries are in an accepted gap and not sealed, from offset 2 on\n";
+
+        assertUnknown(unsealed + "NODE: 15 entries match\n");
+        assertThat(succeed(VERIFY + " --backup @old")).endsWith("old: " + unsealed + "old: 15 entries match\n");
+
+        succeed(SEAL + " --accept-replaced 2");
+        assertThat(succeed(VERIFY)).endsWith("NODE: 18 entries match\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 19})
+    void shouldNotBelieveATrimOfOneEntryAfterOthers(int hidden) {
+        succeed(SEAL);
+        hide(hidden);
+
+        assertUnknown("called the entries below " + (hidden + 1) + " trimmed, but its log now starts at offset 0");
+    }
+
+    @Test
+    void shouldNotBelieveAStartThatThePagesDeny() {
+        succeed(SEAL);
+        log.forgery = page -> page.contains("[]") ? page.replace("'start':0", "'start':5") : page;
+
+        assertUnknown("called the entries below 5 trimmed");
+    }
+
+    @Test
+    void shouldAcceptNoGapThatTheNextPageDenies() {
+        hide(10);
+
+        Result result = run(SEAL + " --accept-gap");
+
+        assertFailure(result, 1, "called the entries below 11 trimmed");
+        assertThat(result.out()).isEmpty();
+        assertFailure(run("prove @evidence 11"), 1, "Entry 11 is not sealed");
+    }
+
+    /** The node calls one entry trimmed, and shows all others. */
+    private void hide(int offset) {
+        log.pageEntries = 1;
+        log.beforePage = from -> log.start = from == offset ? offset + 1 : 0;
+        log.forgery = page -> page.replaceFirst("'start':\\d+", "'start':0");
+    }
+
+    @Test
+    void shouldNotTrustABackupThatIsSwappedWhileItIsRead() throws IOException {
+        succeed(SEAL);
+        Path file = Files.write(folder.resolve("backup"), backup(2, 20));
+        ByteArrayOutputStream out = new ByteArrayOutputStream() {
+            /** The line about the trimmed entries comes between the two passes. */
+            @Override
+            public void flush() throws IOException {
+                if (toString(UTF_8).endsWith("not checked\n")) {
+                    Files.write(file, backup(2, 10));
+                }
+            }
+        };
+
+        assertThat(run(VERIFY + " --backup @backup", out, new ByteArrayOutputStream()))
+                .isEqualTo(3);
+        assertThat(shortened(out)).contains("backup: cannot tell: the backup changed while it was read");
+    }
+
+    /** A backup of one part, with the entries that the log has at first. */
+    private static byte[] backup(int start, int end) {
+        ByteBuffer part = ByteBuffer.allocate(4_096).putInt(0x89524C43);
+        putChecksum(part.putLong(0).putLong(1).putLong(start).putLong(1));
+        for (int offset = start; offset < end; offset++) {
+            part.put(RecordFormat.encode(new io.replicatedlog.log.Entry(offset, 1, offset, "", "m" + offset)));
+        }
+        putChecksum(part.putInt(0x89524C45).putLong(end));
+        return Arrays.copyOf(part.array(), part.position());
+    }
+
+    private static void putChecksum(ByteBuffer part) {
+        CRC32C crc = new CRC32C();
+        crc.update(part.array(), 0, part.position());
+        part.putInt((int) crc.getValue());
     }
 
     @Test
@@ -294,7 +421,8 @@ class AuditTest {
         log.beforePage = from -> log.start = from < 10 ? 0 : 11;
 
         assertFailure(run(SEAL), 1, "entry 10 was trimmed before any seal");
-        assertThat(succeed(SEAL + " --accept-gap")).isEqualTo("sealed 9 new entries; 19 in all\n");
+        assertThat(succeed(SEAL + " --accept-gap"))
+                .isEqualTo("accepted gap: entry 10 was never sealed\nsealed 9 new entries; 19 in all\n");
     }
 
     @Test
@@ -320,7 +448,7 @@ class AuditTest {
         assertFailure(run(SEAL + " --accept-replaced 16"), 1, "too high: entry 15 is not what was sealed");
 
         assertThat(succeed(SEAL + " --accept-replaced 15")).isEqualTo("sealed 10 new entries; 30 in all\n");
-        assertThat(succeed(SEAL + " --accept-replaced 15")).isEqualTo("sealed 0 new entries; 30 in all\n");
+        assertFailure(run(SEAL + " --accept-replaced 15"), 1, "--accept-replaced 15 has nothing to accept");
 
         assertThat(run(VERIFY).out()).endsWith("""
                 evidence: accepted replacement: entries 15 to 19 were superseded at leaf 20
@@ -350,6 +478,51 @@ class AuditTest {
         assertThat(succeed(VERIFY)).endsWith("NODE: 15 entries match\n");
         log.cutTo(0);
         assertFailure(run(SEAL + " --accept-replaced 0"), 1, "The new log is empty");
+    }
+
+    @Test
+    void shouldSignNoOtherEntryBelowTheAcceptedOffset() {
+        succeed(SEAL);
+        log.cutTo(15);
+        AtomicInteger reads = new AtomicInteger();
+        log.forgery =
+                page -> page.contains("m14") && reads.incrementAndGet() > 1 ? page.replace("m14", "forged") : page;
+
+        succeed(SEAL + " --accept-replaced 15");
+
+        log.set(14, new Entry(14, "", "forged"));
+        assertThat(run(VERIFY).out()).contains("NODE: entry 14 is not what was sealed: another message");
+    }
+
+    @Test
+    void shouldAcceptAReplacementThatOnlyTheEntryAtItsOffsetShows() {
+        succeed(SEAL);
+        log.set(7, new Entry(7, "", "other"));
+        assertFailure(run(SEAL + " --accept-replaced 6"), 1, "has nothing to accept");
+        assertFailure(run(SEAL + " --accept-replaced 8"), 1, "too high: entry 7 is not what was sealed");
+        assertFailure(run(SEAL + " --accept-replaced 20"), 1, "has nothing to accept");
+
+        assertThat(succeed(SEAL + " --accept-replaced 7")).isEqualTo("sealed 13 new entries; 33 in all\n");
+
+        assertThat(succeed(VERIFY)).contains("entries 7 to 19 were superseded", "NODE: 20 entries match");
+    }
+
+    @Test
+    void shouldKeepTheOldIdUntilTheReplacementIsSealed() {
+        succeed(SEAL);
+        log.id = "second";
+        log.forgery = page -> page.replace("'offset':8,", "'offset':9,");
+        assertFailure(run(SEAL + " --accept-replaced 7"), 1, "sent entry 9 in place of 8");
+        log.forgery = page -> page;
+        log.beforePage = from -> log.start = from == 7 ? 20 : 0;
+        assertFailure(run(SEAL + " --accept-replaced 7 --accept-gap"), 1, "The new log has no entry to seal");
+        log.beforePage = from -> {};
+        log.start = 0;
+        assertFailure(run(SEAL), 1, "it has another id, second");
+
+        assertThat(succeed(SEAL + " --accept-replaced 7")).isEqualTo("sealed 13 new entries; 33 in all\n");
+
+        assertThat(succeed(SEAL)).startsWith("sealed 0 ");
     }
 
     @Test

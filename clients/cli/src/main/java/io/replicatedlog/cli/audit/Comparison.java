@@ -38,6 +38,11 @@ public final class Comparison {
 
     private long matches;
     private long differences;
+
+    /** The number of entries that the copy has inside accepted gaps. */
+    private long unsealed;
+
+    private long firstUnsealed;
     private Verdict verdict = Verdict.MATCHES;
 
     /** @param keptSinceMs entries with this timestamp or a later one must not be trimmed */
@@ -80,13 +85,16 @@ public final class Comparison {
         }
     }
 
-    /** Compares the next entry of the copy. Ignores an entry that was never sealed. */
+    /** Compares the next entry of the copy, which is below {@link #end}. */
     public void compare(Leaf found) {
         next = found.offset() + 1;
         while (run < runs.size() && runs.get(run).end() <= found.offset()) {
             run++;
         }
         if (run == runs.size() || found.offset() < runs.get(run).offset()) {
+            if (unsealed++ == 0) {
+                firstUnsealed = found.offset();
+            }
             return;
         }
         byte[] sealed = tree.leaf(runs.get(run).indexOf(found.offset()));
@@ -127,14 +135,30 @@ public final class Comparison {
         report.accept(finding);
     }
 
-    /** Reports the numbers. */
-    public Verdict finish() {
+    /**
+     * Reports the numbers. Entries inside an accepted gap are no difference: a secondary trims later than the primary.
+     *
+     * @param isBackup whether the copy may be older than the trim that made a gap
+     */
+    public void finish(boolean isBackup) {
+        if (unsealed > 0) {
+            String line = Words.count(unsealed, "entry is", "entries are")
+                    + " in an accepted gap and not sealed, from offset " + firstUnsealed + " on";
+            if (isBackup) {
+                report.accept(line);
+            } else {
+                cannotTell(line);
+            }
+        }
         if (matches + differences > 0) {
             report.accept(Words.count(matches, "entry matches", "entries match")
                     + (differences == 0 ? "" : "; " + Words.count(differences, "differs", "differ")));
         } else if (verdict == Verdict.MATCHES) {
             cannotTell("no sealed entry is left to check");
         }
+    }
+
+    public Verdict verdict() {
         return verdict;
     }
 }

@@ -79,6 +79,11 @@ public final class Sealer implements Closeable {
         return evidence.size();
     }
 
+    /** The number of leaves that the next commit signs. */
+    public long addedSize() {
+        return tiles.size();
+    }
+
     /** The offset after that of the last added leaf. */
     public long end() {
         return runs.end();
@@ -107,11 +112,16 @@ public final class Sealer implements Closeable {
         runs.add(leaf.offset());
     }
 
-    /** Forces all other files, and then replaces the checkpoint. */
+    /**
+     * Forces the tiles, and then replaces the checkpoint. An id replaces another one only after that: until the leaves
+     * record a replacement, the next seal must still see it.
+     */
     public void commit() throws IOException {
         byte[] root = tiles.finish();
         putIfChanged(Evidence.RUNS, runs.text());
-        putIfChanged(LOG_ID, logId + "\n");
+        if (evidence.note(LOG_ID).isBlank()) {
+            putIfChanged(LOG_ID, logId + "\n");
+        }
         files.force();
         if (tiles.size() > size()) {
             requireExtension(tiles.size(), root);
@@ -122,6 +132,8 @@ public final class Sealer implements Closeable {
             evidence = new Evidence(directory, key.verifier());
             tiles.deleteReplacedPartials();
         }
+        putIfChanged(LOG_ID, logId + "\n");
+        files.force();
     }
 
     private void putIfChanged(String name, String text) throws IOException {

@@ -103,6 +103,7 @@ class SealerTest {
         do {
             SampleEvidence sample =
                     SampleEvidence.in(folder.resolve("after" + steps)).seal(0, 200);
+            Path logId = Files.writeString(sample.directory().resolve("log-id"), "old-log\n");
             FailingSteps failing = new FailingSteps(steps++, isKill);
 
             failure = catchThrowable(() -> sealAfterAGap(sample, failing));
@@ -113,6 +114,9 @@ class SealerTest {
             long size = sample.open().size();
             sizes.add(size);
             assertThat(sample.open().checkAll(any -> {}).end()).isEqualTo(size == 200 ? 200 : 1_400);
+            if (size == 200 || failure == null) {
+                assertThat(logId).hasContent(size == 200 ? "old-log" : "some-log");
+            }
             if (!isKill) {
                 assertThat(sample.tiles()).noneMatch(tile -> tile.endsWith(".new"));
             }
