@@ -108,7 +108,8 @@ class OperationTest {
     void shouldStillHaveEveryNameInTheManifests() throws IOException {
         Set<String> names = new TreeSet<>();
         try (Stream<Path> files = Files.walk(Path.of("kube"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
+            for (Path file :
+                    files.filter(one -> one.toString().endsWith(".yaml")).toList()) {
                 names.add(file.getParent().toString());
                 new Yaml().loadAll(Text.of(file)).forEach(manifest -> collect(title(file, manifest), manifest, names));
             }

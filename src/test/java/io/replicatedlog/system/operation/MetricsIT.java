@@ -43,6 +43,7 @@ class MetricsIT {
         primary.append("one", 1);
         primary.append("two", 2);
         primary.append("none", 9);
+        primary.post("/api/v1/ingest/refused", "{");
         cluster.secondary(1).kill();
         primary.append("waits in vain", 2, 100);
         cluster.awaitHealth(cluster.secondary(1), "UNHEALTHY");

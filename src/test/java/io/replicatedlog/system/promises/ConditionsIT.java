@@ -64,6 +64,8 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             If-None-Match: * & If-Match: "END"             | 400 400 400 400
             If-None-Match;                                 | 400 400 400 400
             If-Unmodified-Since: Thu, 01 Jan 2015 00:00:00 GMT | 400 400 400 400
+            Log-Id: 00000000-0000-0001-0000-000000000001   | 409 409 409 409
+            Log-Id: x                                      | 400 400 400 400
             Idempotency-Key: K                             | 422 422 422 422
             Idempotency-Key: a & Idempotency-Key: b        | 400 400 400 400
             Idempotency-Key;                               | 400 400 400 400
@@ -165,7 +167,8 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
                                         "-X",
                                         one.method(),
                                         "-HIf-Match: \"0\"",
-                                        "--json",
+                                        "-HContent-Type:" + type(one),
+                                        "-d",
                                         "{}",
                                         cluster.secondary(1).url() + one.path()))
                                 .finish()
@@ -185,7 +188,8 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
                 String answer = Download.curl(List.of(
                                 "-X",
                                 one.method(),
-                                "--json",
+                                "-HContent-Type:" + type(one),
+                                "-d",
                                 one.method().equals("POST") ? "{\"message\":\"x\"}" : "",
                                 cluster.secondary(1).url() + changed))
                         .finish()
@@ -197,6 +201,10 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
         });
         softly.assertAll();
         assertThat(primary.end()).isEqualTo(end);
+    }
+
+    private static String type(ApiDescription.Operation operation) {
+        return operation.consumes().keySet().equals(Set.of(LINES)) ? LINES : JSON;
     }
 
     private static int append(LibertyNode node, Route route, Row row, String stream, long end) {
