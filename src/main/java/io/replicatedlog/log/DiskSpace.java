@@ -13,19 +13,13 @@ final class DiskSpace {
     /** The start of the message if a query fails. */
     static final String QUERY_FAILED = "Cannot read the free disk space";
 
-    /** With this much free space beside the reserve, one in {@link #FORCES_PER_QUERY} forces causes a query. */
-    private static final long PLENTY_BYTES = 1L << 30;
-
-    private static final int FORCES_PER_QUERY = 100;
-
     private final Disk disk;
     private final long reserve;
     private volatile boolean isFull;
-    private int forces;
 
     /**
-     * The free space at the last query, less the bytes written since; 0 if the disk must be queried again.
-     * Querying at each append would be measurably slower.
+     * The free space at the last query, less the bytes written since; 0 if the disk must be queried again, which is the
+     * case after each force. Querying at each append would be measurably slower.
      */
     private long left;
 
@@ -76,14 +70,6 @@ final class DiskSpace {
     /** Returns whether so little space is free that a write may have failed for that reason. */
     boolean isShort() throws IOException {
         return disk.usableBytes() < Math.max(1, 2 * reserve);
-    }
-
-    /** Notes a force. Other programs may have filled the disk meanwhile. */
-    void forced() {
-        forces = (forces + 1) % FORCES_PER_QUERY;
-        if (forces == 0 || left - reserve < PLENTY_BYTES) {
-            queryAgain();
-        }
     }
 
     /** Makes the next {@link #take} query the disk. */

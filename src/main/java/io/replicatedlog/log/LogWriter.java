@@ -65,7 +65,7 @@ final class LogWriter {
             PendingForce pending;
             synchronized (locks.appending) {
                 failure.check();
-                files.diskSpace().forced();
+                files.diskSpace().queryAgain();
                 target = files.written();
                 if (target.end() == durable.end()) {
                     return durable.end();

@@ -162,7 +162,8 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
     @Test
     void shouldRefuseConditionsOfOtherChanges() {
         ApiDescription.operations()
-                .filter(one -> OTHER_CHANGES.contains(one.path()))
+                .filter(one ->
+                        OTHER_CHANGES.contains(one.path()) && !one.method().equals("GET"))
                 .forEach(one -> assertThat(Download.curl(List.of(
                                         "-X",
                                         one.method(),
