@@ -44,6 +44,7 @@ class MetricsIT {
         primary.append("consumer:billing", "{\"streams\":\"*\",\"next\":0,\"owner\":\"a\"}", 1, 60_000);
         primary.append("two", 2);
         primary.append("none", 9);
+        primary.post("/api/v1/ingest/refused", "{");
         cluster.secondary(1).kill();
         primary.append("waits in vain", 2, 100);
         cluster.awaitHealth(cluster.secondary(1), "UNHEALTHY");
