@@ -23,14 +23,19 @@ public class PlatformProblem extends HttpServlet {
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Object code = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE);
         int status = code instanceof Integer known ? known : 404;
-        response.setStatus(status);
+        // Some senders of events repeat a 400 without end. The platform refuses a malformed header before any filter
+        // runs.
+        boolean isOfEvents = status == 400
+                && String.valueOf(request.getAttribute(RequestDispatcher.ERROR_REQUEST_URI))
+                        .startsWith("/api/v1/ingest/");
+        response.setStatus(isOfEvents ? 422 : status);
         response.setContentType(Problem.MEDIA_TYPE);
         response.setCharacterEncoding("UTF-8");
         Problem problem =
                 status >= 500 && request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) instanceof Throwable failure
                         ? ProblemMapper.unexpected(failure)
                         : of(status);
-        response.getWriter().write(problem.document());
+        response.getWriter().write(problem.withStatus(response.getStatus()).document());
     }
 
     private static ProblemType type(int status) {
@@ -49,6 +54,8 @@ public class PlatformProblem extends HttpServlet {
 
     private static String detail(int status) {
         return switch (status) {
+            case 400 ->
+                "A header, such as Content-Type, or the URL is malformed; /openapi/ui describes every valid request";
             case 401 -> "Send a valid token: Authorization: Bearer …";
             case 403 -> "The token's groups do not permit this; use a token with the required role";
             case 404 -> "No such path; /openapi/ui lists all of them";

@@ -45,7 +45,7 @@ public class IngestRefusals implements ContainerResponseFilter {
 
     @Override
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
-        // Not bound to the resource: the platform refuses a malformed Content-Type before it has chosen one.
+        // Not bound to the resource: the platform refuses some requests before it has chosen one.
         if (response.getStatus() < 400
                 || !HttpMethod.POST.equals(request.getMethod())
                 || !request.getUriInfo().getPath().startsWith(IngestResource.PATH + "/")) {

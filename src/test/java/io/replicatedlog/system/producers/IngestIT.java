@@ -9,7 +9,6 @@ import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
-import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.JsonObject;
@@ -96,18 +95,18 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
         assertRefused(
                 send(node, "no", Arrays.copyOf(packed, packed.length - 9), "Content-Encoding", "gzip"), "incomplete");
         assertRefused(send(node, "no", valid, "Content-Type", "image/png"), "JSON or text");
-        assertRefused(send(node, "no", valid, "Content-Type", "no type"), "");
+        assertRefused(send(node, "no", valid, "Content-Type", "no type"), "Content-Type");
         assertRefused(send(node, "no?w=9", valid, "Content-Type", JSON), "members");
         assertRefused(send(node, "no?spilt=lines", valid, "Content-Type", JSON), "spilt");
-        assertRefused(send(node, "n%0Ao", valid, "Content-Type", JSON), "name");
+        assertRefused(send(node, "n%20o", valid, "Content-Type", JSON), "name");
         assertThat(send(node, "no", valid, "Origin", "https://elsewhere.example")
                         .status())
                 .isEqualTo(403);
 
         assertThat(primary.end()).isEqualTo(end);
         assertThat(send(node, "own-page", valid, "Origin", node.url()).status()).isEqualTo(200);
-        assertThat(Metrics.of(node.client()).value("replicatedlog_ingest_refused_total{problem=\"too-large\"}"))
-                .isEqualTo(1);
+        assertThat(node.client().get("/metrics?scope=application").body())
+                .containsPattern("replicatedlog_ingest_refused_total\\{.*problem=\"too-large\".*} 1.0");
         assertThat(node.log()).contains("Refused events for /v1/ingest/no with 422 bad-request: The JSON is cut off");
     }
 
