@@ -6,6 +6,7 @@ import { element, list, number, say } from './page.js';
 const POSITIONS = 'consumer:';
 const FAILED = 'failed:';
 const STREAMS = /^(?!\.{1,2}$)([\w.~:-]{1,200}|[\w.~:-]{0,200}\*)$/;
+const OWNER = /^[!-~]{0,300}$/;
 const MAX_CONSUMERS = 100;
 const PERIOD_MS = 3000;
 
@@ -63,7 +64,7 @@ async function read(stream) {
 function parse({ offset, message }) {
   try {
     const stored = JSON.parse(message);
-    const isValid = typeof stored.streams === 'string' && STREAMS.test(stored.streams)
+    const isValid = typeof stored.streams === 'string' && STREAMS.test(stored.streams) && OWNER.test(stored.owner ?? '')
       && Number.isInteger(stored.next) && stored.next >= 0 && stored.next <= offset;
     return isValid ? stored : null;
   } catch {

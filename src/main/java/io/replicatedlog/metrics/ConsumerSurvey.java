@@ -14,8 +14,10 @@ import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Reads the positions that the consumers of the Java client store, and finds the oldest unread entry of each. Needs no
@@ -41,6 +43,9 @@ final class ConsumerSurvey {
     /** By the newest entry of each consumer. */
     private Map<Entry, Search> searches = Map.of();
 
+    /** The streams that do not end with a position. Their last entry may be large, so it is read only once. */
+    private final Set<StreamSummary> invalid = new HashSet<>();
+
     /**
      * @param owner empty for none
      * @param unreadSeconds the age of the oldest unread entry; 0 for none, and NaN while it is unknown
@@ -58,9 +63,17 @@ final class ConsumerSurvey {
     Result run() {
         List<StreamSummary> names = streams.list(POSITIONS, "", MAX_CONSUMERS + 1);
         Map<Entry, Search> current = new HashMap<>();
+        invalid.retainAll(Set.copyOf(names));
         for (StreamSummary stream : names.subList(0, Math.min(names.size(), MAX_CONSUMERS))) {
+            if (invalid.contains(stream)) {
+                continue;
+            }
             for (Entry entry : streams.named(stream.name()).newest().entries()) {
-                current.computeIfAbsent(entry, any -> searches.containsKey(entry) ? searches.get(entry) : parse(entry));
+                if (current.computeIfAbsent(
+                                entry, any -> searches.containsKey(entry) ? searches.get(entry) : parse(entry))
+                        == null) {
+                    invalid.add(stream);
+                }
             }
         }
         searches = current;
@@ -84,7 +97,9 @@ final class ConsumerSurvey {
         }
         try (JsonReader reader = readers.createReader(new StringReader(entry.message()))) {
             JsonObject json = reader.readObject();
-            String owner = json.getString("owner", "").replaceAll("[^A-Za-z0-9_./:-]", "_");
+            String owner = json.getString("owner", "")
+                    .replaceFirst("/[0-9a-f]{12}$", "") // random, so each restart would make a new series
+                    .replaceAll("[^A-Za-z0-9_./:-]", "_");
             long next = json.getJsonNumber("next").longValueExact();
             return next < 0 || next > entry.offset()
                     ? null

@@ -69,7 +69,10 @@ class ConsumerSurveyTest {
     void shouldSayThatAPositionIsInvalid(String message) {
         append("consumer:billing", message);
 
-        assertThat(survey.run()).isEqualTo(new Result(List.of(), false));
+        assertThat(List.of(survey.run(), survey.run())).containsOnly(new Result(List.of(), false));
+
+        position("billing", "orders", 0);
+        assertThat(survey.run().isComplete()).isTrue();
     }
 
     @Test
@@ -107,7 +110,9 @@ class ConsumerSurveyTest {
     }
 
     private void position(String name, String streams, long next) {
-        append("consumer:" + name, "{\"streams\":\"" + streams + "\",\"next\":" + next + ",\"owner\":\"a/1\\n\"}");
+        append(
+                "consumer:" + name,
+                "{\"streams\":\"" + streams + "\",\"next\":" + next + ",\"owner\":\"a/1\\n/0123456789ab\"}");
     }
 
     private void append(String stream, String message) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.KeyStores;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +19,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -95,6 +98,8 @@ class OnlyTheJarIT {
             cook(manual.get(2));
             assertThat(output(0)).contains("The files of the server are in " + folder.resolve("tmp/replicated-log-"));
 
+            consume();
+
             coming.toHandle().destroy();
             assertThat(coming.waitFor()).isZero();
             assertThat(output(3)).contains("Stopping; ").doesNotContain("Leadership transfer failed");
@@ -115,6 +120,25 @@ class OnlyTheJarIT {
         assertThat(page).hasSize(2);
         for (Recipe recipe : page) {
             cook(new Recipe(auditor + recipe.script(), recipe.output()));
+        }
+    }
+
+    /** A consumer that reaches only the new member, and the commands that show and rewind it. */
+    private void consume() throws Exception {
+        String token = Files.readString(folder.resolve("token"));
+        BlockingQueue<String> handled = new LinkedBlockingQueue<>();
+        try (LogClient log = LogClient.builder(url(3))
+                .sslContext(KeyStores.trusting(folder.resolve("tls/trust.p12")))
+                .token(() -> token)
+                .build()) {
+            log.consume("billing", "invoice-*", entry -> handled.add(entry.message() + " " + entry.generation()));
+            cook(new Recipe("echo due | replicated-log append invoice-1", ""));
+            assertThat(handled.take()).isEqualTo("due 0");
+
+            cook(new Recipe(
+                    "replicated-log consumers rewind billing --since 2020-01-01T00:00:00Z; replicated-log consumers",
+                    "billing continues at offset …\nCONSUMER…\nbilling…invoice-*…"));
+            assertThat(handled.take()).isEqualTo("due 1");
         }
     }
 

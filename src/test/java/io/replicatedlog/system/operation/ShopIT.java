@@ -137,15 +137,21 @@ class ShopIT {
                     .as("orders that met the dead server")
                     .isPositive();
         }
-        soon().until(() -> consumer("billing").oldestUnread().isEmpty());
-
-        new Consumers(log).rewind("billing", 0);
-        cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/last; ship last", "placed\nshipped"));
-
-        Map<String, Integer> prices = new TreeMap<>(Map.of("17", 1200, "18", 500, "19", 900, "last", 1));
+        Map<String, Integer> prices = new TreeMap<>(Map.of("17", 1200, "18", 500, "19", 900));
         for (int number = 0; number < ORDERS; number++) {
             prices.put("c" + number, number + 1);
         }
+        soon().until(() -> consumer("billing").oldestUnread().isEmpty());
+        assertOneBillForEach(prices);
+
+        new Consumers(log).rewind("billing", 0);
+        cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/last; ship last", "placed\nshipped"));
+        prices.put("last", 1);
+        assertOneBillForEach(prices);
+    }
+
+    private static void assertOneBillForEach(Map<String, Integer> prices) throws Exception {
+        soon().until(() -> sql("SELECT * FROM outbox").contains("(0 rows"));
         List<String> expected = prices.entrySet().stream()
                 .map(order -> order.getKey() + " " + order.getValue())
                 .toList();

@@ -50,7 +50,7 @@ class MoveToTlsIT {
     void shouldKeepTheLogWhileEachNodeGetsAnotherUrl() throws Exception {
         KeyStores stores = new KeyStores(directory);
         stores.node("node", "dns:localhost,ip:127.0.0.1");
-        trust = TlsIT.trusting(stores.trust());
+        trust = KeyStores.trusting(stores.trust());
         String plain = PLAIN_A + "," + PLAIN_B;
 
         restart("a", PLAIN_A, plain, Map.of());

@@ -107,7 +107,7 @@ class ProtectedStartIT {
             String admin = files.tokens.of("log-admin");
             LogClient client = node.client().with(admin);
             LogClient overTls = new LogClient("https://localhost:" + HTTPS_PORT)
-                    .with(TlsIT.trusting(directory.resolve("trust.p12")))
+                    .with(KeyStores.trusting(directory.resolve("trust.p12")))
                     .with(admin);
             await().atMost(Duration.ofSeconds(60)).until(overTls::mode, "READ_WRITE"::equals);
 

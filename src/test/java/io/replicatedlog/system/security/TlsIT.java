@@ -8,15 +8,12 @@ import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import java.io.InputStream;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -27,7 +24,6 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -74,7 +70,7 @@ class TlsIT {
                         // its answer.
                         "REPLICATEDLOG_RECOVERY_ANSWERS",
                         "1"));
-        trusting = new LogClient(url(PRIMARY_PORT), Duration.ofSeconds(20)).with(trusting(stores.trust()));
+        trusting = new LogClient(url(PRIMARY_PORT), Duration.ofSeconds(20)).with(KeyStores.trusting(stores.trust()));
         for (LibertyNode node : new LibertyNode[] {secondary, impostor, primary}) {
             node.launch();
         }
@@ -220,17 +216,5 @@ class TlsIT {
 
     private static String url(int port) {
         return "https://localhost:" + port;
-    }
-
-    static SSLContext trusting(Path trustStore) throws Exception {
-        KeyStore trust = KeyStore.getInstance("PKCS12");
-        try (InputStream file = Files.newInputStream(trustStore)) {
-            trust.load(file, KeyStores.PASSWORD.toCharArray());
-        }
-        TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        factory.init(trust);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(null, factory.getTrustManagers(), null);
-        return context;
     }
 }

@@ -29,9 +29,12 @@ record IncomingSettings(
         ConsumerOptions limited = attributes
                 .optional("attempts", limit -> onDemand.attempts(Integer.parseInt(limit)))
                 .orElse(onDemand);
-        ConsumerOptions options = attributes
+        ConsumerOptions leased = attributes
                 .optional("lease-ms", ms -> limited.lease(Duration.ofMillis(Long.parseLong(ms))))
                 .orElse(limited);
+        ConsumerOptions options = attributes
+                .optional("max-unacknowledged", entries -> leased.maxUnacknowledged(Integer.parseInt(entries)))
+                .orElse(leased);
         Function<Delivery, Object> decoder = attributes
                 .optional("payload", payload -> decoder(payload, jsonb))
                 .orElse(Delivery::message);

@@ -2,9 +2,12 @@ package io.replicatedlog.connector;
 
 import static io.replicatedlog.connector.ScriptedLog.JSON;
 import static io.replicatedlog.connector.ScriptedLog.attributes;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -33,12 +36,25 @@ class AttributesTest {
             orders | consumer=a,attempts=many         | orders.attempts cannot be "many". Expected a whole number
             orders | consumer=a,lease-ms=999          | orders.lease-ms cannot be "999". Invalid lease
             orders | consumer=a,lease-ms=5s           | orders.lease-ms cannot be "5s". Expected a whole number
+            orders | consumer=a,max-unacknowledged=0  | orders.max-unacknowledged cannot be "0". Invalid maxUn
             v1.new | consumer=a,attempts=0            | "v1.new".attempts cannot be "0".
             """)
     void shouldRefuseAnIncomingChannel(String channel, String settings, String message) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> readIncoming(channel, settings))
                 .withMessageStartingWith("mp.messaging.incoming." + message);
+    }
+
+    @Test
+    void shouldPassEachAttributeToTheConsumer() {
+        assertThat(readIncoming("orders", "consumer=a,attempts=2,lease-ms=3000,max-unacknowledged=1")
+                        .options())
+                .usingRecursiveComparison()
+                .isEqualTo(new ConsumerOptions()
+                        .onDemand()
+                        .attempts(2)
+                        .lease(Duration.ofSeconds(3))
+                        .maxUnacknowledged(1));
     }
 
     @Test
@@ -64,7 +80,7 @@ class AttributesTest {
                 .withMessageStartingWith("mp.messaging.outgoing." + channel + ".stream cannot be \"" + stream + "\".");
     }
 
-    private void readIncoming(String channel, String settings) {
-        IncomingSettings.read(attributes("incoming", channel, settings), Set.of("taken"), log, JSON);
+    private IncomingSettings readIncoming(String channel, String settings) {
+        return IncomingSettings.read(attributes("incoming", channel, settings), Set.of("taken"), log, JSON);
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -22,4 +23,9 @@ public interface Follower extends AutoCloseable {
      * the read or the client has had no usable {@linkplain LogClientBuilder#token token} for its time-out.
      */
     CompletionStage<Void> ended();
+
+    /** Returns why no node has sent events or heartbeats for 10 s, for a health check. Sends no request. */
+    default Optional<String> failure() {
+        return Optional.empty();
+    }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
@@ -79,6 +80,9 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     /** The time since which no node has sent a stream; negative while one does, and after the warning. */
     private long withoutStreamSinceMs;
+
+    /** The last failure, from the warning until a stream works again; otherwise {@code null}. */
+    private volatile String failure;
 
     /** The time since which no request had a usable token; {@code null} if the latest request had one. */
     private Long withoutTokenSinceMs;
@@ -260,6 +264,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
         }
         if (hasNewEvents || nodes.time().nowMs() - openedMs >= LASTING_MS) {
             hasWorked = true;
+            failure = null;
             withoutStreamSinceMs = -1;
         }
         proceed();
@@ -353,10 +358,14 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private void warnOnce(int node, String why) {
         if (withoutStreamSinceMs >= 0 && nodes.time().nowMs() - withoutStreamSinceMs >= WARNING_DELAY_MS) {
             withoutStreamSinceMs = -1;
-            LOG.log(
-                    WARNING,
-                    () -> "Cannot follow the log: no node has sent a stream of events for " + WARNING_DELAY_MS / 1_000
-                            + " s; last failure: " + nodes.names().get(node) + ": " + why);
+            failure = "no node has sent a stream of events for " + WARNING_DELAY_MS / 1_000 + " s; last failure: "
+                    + nodes.names().get(node) + ": " + why;
+            LOG.warning("Cannot follow the log: " + failure);
         }
+    }
+
+    /** @see Follower#failure */
+    Optional<String> failure() {
+        return Optional.ofNullable(failure);
     }
 }

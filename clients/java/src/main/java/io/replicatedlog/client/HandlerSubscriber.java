@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
@@ -53,5 +54,10 @@ final class HandlerSubscriber<E> implements Flow.Subscriber<E>, Follower {
     @Override
     public CompletionStage<Void> ended() {
         return ended;
+    }
+
+    @Override
+    public Optional<String> failure() {
+        return subscription.getNow(null) instanceof Following<?> following ? following.failure() : Optional.empty();
     }
 }

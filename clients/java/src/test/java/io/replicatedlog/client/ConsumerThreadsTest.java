@@ -17,6 +17,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +146,18 @@ class ConsumerThreadsTest {
         status.set(200);
         await().atMost(SOON).until(() -> handled.size() == 2);
         assertThat(consumer.failure()).isEmpty();
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void shouldSayThatItIsCutOffAlthoughItIsIdle() {
+        LogConsumer consumer = log.consume("billing", "orders", entry -> {});
+        await().atMost(SOON).until(() -> positions.stream().anyMatch(position -> position.contains("\"next\":2")));
+        assertThat(consumer.failure()).isEmpty();
+
+        node.close();
+
+        await().atMost(SOON).until(() -> consumer.failure().orElse("").contains("billing cannot follow the log"));
     }
 
     @Test

@@ -46,6 +46,7 @@ public class Outbox {
     private Future<?> task;
 
     void add(String stream, String message) {
+        log.stream(stream); // throws for an invalid name, whose row would block the rows behind it
         database.execute("INSERT INTO outbox VALUES (?, ?, ?, NULL)", UUID.randomUUID(), stream, message);
     }
 

@@ -68,7 +68,8 @@ public final class ConsumerInstances {
     /** Returns a unique name by which an operator finds the process. Asks no name server. */
     private static String instanceName() {
         String host = System.getenv().getOrDefault("HOSTNAME", System.getenv().getOrDefault("COMPUTERNAME", ""));
-        return (host.isEmpty() ? "" : host + "/") + ProcessHandle.current().pid() + "/"
+        return (host.matches("\\p{Graph}{1,253}") ? host + "/" : "")
+                + ProcessHandle.current().pid() + "/"
                 + UUID.randomUUID().toString().substring(24);
     }
 

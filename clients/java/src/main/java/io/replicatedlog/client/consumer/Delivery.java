@@ -35,7 +35,9 @@ public interface Delivery {
     /**
      * Adds a message to the output of this entry. The log stores the output in one atomic append with the consumer's
      * position, so it stores the output once, however often the entry is delivered. A failed attempt has no output.
-     * If the log refuses the output, the entry has failed.
+     * If the log refuses the output, the entry has failed. A rewind repeats the output, too.
+     *
+     * <p>Each stream receives its messages in the order of the calls. Messages for different streams have no order.
      *
      * @throws IllegalArgumentException if the log does not accept the name of the stream, or it starts with
      *     {@code consumer:}

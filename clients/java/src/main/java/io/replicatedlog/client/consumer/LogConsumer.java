@@ -13,8 +13,8 @@ public interface LogConsumer extends AutoCloseable {
     boolean isActive();
 
     /**
-     * Returns why the consumer makes no progress, for a health check: an entry has failed, the log does not store the
-     * position, or the consumer has {@linkplain #ended ended} with a failure. Sends no request.
+     * Returns why the consumer makes no progress, for a health check: an entry has failed, the log cannot be reached or
+     * does not store the position, or the consumer has {@linkplain #ended ended} with a failure. Sends no request.
      */
     Optional<String> failure();
 

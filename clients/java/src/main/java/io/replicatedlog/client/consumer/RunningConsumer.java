@@ -77,6 +77,9 @@ final class RunningConsumer implements LogConsumer {
 
     private volatile Thread handlerThread;
 
+    /** The latest subscription to positions, which even an idle consumer has; {@code null} before the first one. */
+    private volatile Follower positions;
+
     /**
      * @param log a client for this consumer alone, which closes it
      * @param executor never runs a task on the calling thread
@@ -281,7 +284,10 @@ final class RunningConsumer implements LogConsumer {
 
     @Override
     public Optional<String> failure() {
-        return locked(rules::failure);
+        return locked(rules::failure)
+                .or(() -> Optional.ofNullable(positions)
+                        .flatMap(Follower::failure)
+                        .map(why -> "Consumer " + assignment.name() + " cannot follow the log: " + why));
     }
 
     @Override
@@ -380,6 +386,9 @@ final class RunningConsumer implements LogConsumer {
             tasks.add(() -> {
                 Follower follower = log.feed(streams).follow(from, event -> receive(reader, event, mayDeliver));
                 started.complete(follower);
+                if (streams.equals(assignment.positionStream())) {
+                    positions = follower;
+                }
                 follower.ended().whenComplete((any, thrown) -> {
                     Throwable cause = thrown == null ? new IllegalStateException("Closed") : unwrap(thrown);
                     change(() -> reader.failed(Failure.of(cause)));

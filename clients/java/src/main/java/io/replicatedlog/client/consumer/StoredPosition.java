@@ -3,6 +3,7 @@ package io.replicatedlog.client.consumer;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An entry of the stream {@code consumer:NAME}, a JSON object. The server's metrics and the console read it, too.
@@ -14,6 +15,9 @@ import java.util.Optional;
  * @param serial counts the owner's appends, so that the owner knows when it has sent this one; 0 for a rewind
  */
 record StoredPosition(String streams, long next, long generation, String owner, long leaseMs, long serial) {
+
+    /** Any writer can store a position, and log lines and tables show its texts. */
+    private static final Pattern PRINTABLE = Pattern.compile("\\p{Graph}{0,300}");
 
     /** @return empty if the entry is not a position, or points beyond itself, as it may in a copy of a log */
     static Optional<StoredPosition> parse(long offset, String message) {
@@ -27,6 +31,8 @@ record StoredPosition(String streams, long next, long generation, String owner, 
                             owner,
                             owner.isEmpty() ? 0 : number(json, "leaseMs"),
                             owner.isEmpty() ? 0 : number(json, "serial")))
+                    .filter(stored -> PRINTABLE.matcher(stored.streams).matches()
+                            && PRINTABLE.matcher(owner).matches())
                     .filter(stored -> stored.next >= 0 && stored.next <= offset)
                     .filter(stored -> stored.leaseMs >= 0 && stored.leaseMs <= ConsumerOptions.MAX_LEASE.toMillis());
         } catch (RuntimeException e) { // not JSON, or a member is missing or has another type

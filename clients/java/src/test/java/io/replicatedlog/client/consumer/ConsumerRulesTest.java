@@ -214,6 +214,7 @@ class ConsumerRulesTest {
     @ValueSource(
             strings = {
                 "hello",
+                "{\"streams\":\"order-*\",\"next\":1,\"generation\":0,\"owner\":\"a\\nb\",\"leaseMs\":1,\"serial\":1}",
                 "{\"streams\":\"order-*\",\"next\":\"1\",\"generation\":0}",
                 "{\"streams\":\"order-*\",\"next\":2,\"generation\":0}",
                 "{\"streams\":\"payments\",\"next\":1,\"generation\":0}"
