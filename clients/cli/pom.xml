@@ -62,6 +62,11 @@
                 <include>io/replicatedlog/log/**</include>
               </includes>
               <implicit>class</implicit>
+              <!-- `mvn liberty:dev` ignores the roots above. -->
+              <compilerArgs combine.children="append">
+                <arg>-sourcepath</arg>
+                <arg>${project.build.sourceDirectory}${path.separator}${project.parent.basedir}/src/main/java</arg>
+              </compilerArgs>
             </configuration>
           </execution>
         </executions>
