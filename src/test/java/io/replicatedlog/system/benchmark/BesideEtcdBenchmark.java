@@ -1,6 +1,7 @@
 package io.replicatedlog.system.benchmark;
 
 import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.Appended;
@@ -149,7 +150,14 @@ class BesideEtcdBenchmark {
                 .build();
         String body = "{\"message\":\"" + MESSAGE + "\"}";
         return EventDelay.medianMs(
-                follow, MESSAGE, () -> cluster.primary().client().post("/api/v1/append", body), EVENTS);
+                follow,
+                MESSAGE,
+                () -> assertThat(cluster.primary()
+                                .client()
+                                .post("/api/v1/append", body)
+                                .status())
+                        .isEqualTo(200),
+                EVENTS);
     }
 
     private void measure(Row row) throws Exception {

@@ -33,8 +33,7 @@ final class EventDelay {
     static double medianMs(HttpRequest follow, String mark, Runnable write, int samples) throws IOException {
         BlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
         double[] ms = new double[samples];
-        try (InputStream events =
-                HTTP.send(follow, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+        try (InputStream events = open(follow)) {
             BufferedReader lines = new BufferedReader(new InputStreamReader(events, UTF_8));
             assertThat(lines.readLine()).as("the confirmation").isNotNull();
             CompletableFuture.runAsync(
@@ -55,5 +54,13 @@ final class EventDelay {
             throw new AssertionError(e);
         }
         return median(ms);
+    }
+
+    private static InputStream open(HttpRequest follow) throws IOException, InterruptedException {
+        HttpResponse<InputStream> answer = HTTP.send(follow, HttpResponse.BodyHandlers.ofInputStream());
+        if (answer.statusCode() != 200) {
+            throw new AssertionError(new String(answer.body().readAllBytes(), UTF_8));
+        }
+        return answer.body();
     }
 }
