@@ -215,8 +215,8 @@ export class Tail {
 
   /** A button that shows all of a message, indented if it is JSON; or its beginning as it is. */
   rest(entry, row) {
-    const button = element('button');
     const isLong = entry.length > SHOWN;
+    const button = element('button', isLong ? '' : 'format');
     const show = (message, isWhole) => {
       row.querySelector('.message').textContent = isWhole ? indented(message) : message;
       button.textContent = isWhole ? 'Show less' : isLong ? `Show all ${number.format(entry.length)} characters` : 'Format JSON';

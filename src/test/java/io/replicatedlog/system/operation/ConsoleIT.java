@@ -559,7 +559,7 @@ class ConsoleIT {
         assertThat(headers.get("x-content-type-options")).containsExactly("nosniff");
     }
 
-    /** The picture in README: a minute of traffic, three epochs, and a node that has just died. */
+    /** The picture in README: a minute of traffic, three epochs, a consumer, and a node that has just died. */
     @Test
     void shouldBeWorthAPicture() {
         assumeTrue(PICTURES != null, "pictures are wanted");
@@ -572,13 +572,16 @@ class ConsoleIT {
                 () -> cluster.secondary(1)
                         .client()
                         .append(
-                                "{\"order\":" + order.incrementAndGet() + ",\"state\":\"" + states[order.get() % 4]
-                                        + "\"}",
-                                2),
+                                "order-" + order.incrementAndGet() / 4,
+                                "{\"state\":\"" + states[order.get() % 4] + "\"}",
+                                2,
+                                10_000),
                 0,
                 150,
                 TimeUnit.MILLISECONDS);
-        try {
+        try (io.replicatedlog.client.LogClient log =
+                io.replicatedlog.client.LogClient.of(cluster.secondary(1).url())) {
+            log.consume("billing", "order-*", entry -> {});
             awaitEnd(200);
             operate("lead", cluster.secondary(1));
             awaitText("#lead", host(cluster.secondary(1)) + " is the primary");
