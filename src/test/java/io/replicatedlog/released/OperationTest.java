@@ -29,8 +29,8 @@ class OperationTest {
     private static final Pattern OPTION = Pattern.compile("getInteger\\(\"(bench\\.[a-z]+)\"");
     private static final Pattern PATH = Pattern.compile("(?<= )/[a-z][\\w./-]*");
     private static final Pattern INSTRUCTION = Pattern.compile("(?m)^((?:ARG|ENV|EXPOSE|VOLUME|CMD|USER [0-9]).*)");
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| (`replicatedlog_[^|]*)\\|([^|]*)\\|");
-    private static final Pattern QUOTED = Pattern.compile("`([a-z_]+)`");
+    private static final Pattern METRIC = Pattern.compile("`(replicatedlog_[a-z_]+)\\{?([a-z,]*)}?`");
+    private static final Pattern LABEL = Pattern.compile("([a-z]+)");
 
     /** Members of manifests whose values are used by other files. */
     private static final Set<String> NAMES = Set.of(
@@ -145,12 +145,10 @@ class OperationTest {
     @Test
     void shouldStillDescribeEveryMetricWithItsLabels() {
         Set<String> metrics = new TreeSet<>();
-        ROW.matcher(Text.of(Path.of("docs/operations.md")))
-                .results()
-                .forEach(row -> found(QUOTED, row.group(1)).forEach(metric -> {
-                    metrics.add(metric);
-                    found(QUOTED, row.group(2)).forEach(label -> metrics.add(metric + " by " + label));
-                }));
+        METRIC.matcher(Text.of(Path.of("docs/operations.md"))).results().forEach(metric -> {
+            metrics.add(metric.group(1));
+            found(LABEL, metric.group(2)).forEach(label -> metrics.add(metric.group(1) + " by " + label));
+        });
 
         ReleasedList.assertStillThere("metrics.txt", metrics);
     }

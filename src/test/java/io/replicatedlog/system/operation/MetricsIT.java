@@ -95,8 +95,9 @@ class MetricsIT {
     @Test
     void shouldHaveOnlyLabelsWithFewValues() {
         assertThat(metrics.series())
-                .allMatch(series -> series.matches(
-                        "[^{]+\\{(?:(?:mp_scope|mp_app|status|w|secondary|outcome|le|consumer|owner)=\"[^\"]*\",?)*}"));
+                .allMatch(
+                        series -> series.matches(
+                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|w|secondary|outcome|le|consumer|owner)=\"[^\"]*\",?)*}"));
     }
 
     @ParameterizedTest
