@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -11,6 +13,7 @@ import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The list of commands, and their exit statuses. A command has a constructor that takes the {@link Shell}. */
@@ -63,6 +66,7 @@ final class Program {
                 .setOut(new PrintWriter(new OutputStreamWriter(shell.out(), UTF_8)))
                 .setErr(new PrintWriter(new OutputStreamWriter(shell.err(), UTF_8)))
                 .setExpandAtFiles(false)
+                .registerConverter(OffsetDateTime.class, Program::time)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((wrong, given) -> misused(shell, wrong))
                 .setExecutionExceptionHandler((failure, command, parsed) -> failed(shell, failure));
@@ -109,5 +113,13 @@ final class Program {
                 }
             }
         };
+    }
+
+    private static OffsetDateTime time(String text) {
+        try {
+            return OffsetDateTime.parse(text);
+        } catch (DateTimeParseException e) {
+            throw new TypeConversionException("'" + text + "' is not a time such as 2026-12-24T18:00:00Z");
+        }
     }
 }

@@ -85,7 +85,7 @@ final class ReadEntries implements Callable<Integer> {
             Bookmark first;
             try {
                 feed = streams == null ? log.feed() : log.feed(streams);
-                first = from.equals("end") ? end(feed, level) : Bookmark.parse(from);
+                first = from.equals("end") ? end(feed, level) : bookmark();
             } catch (IllegalArgumentException e) {
                 throw connection.misuse(e.getMessage());
             }
@@ -102,6 +102,14 @@ final class ReadEntries implements Callable<Integer> {
 
     private static Bookmark end(Feed feed, Level level) {
         return feed.readEnd(level).toCompletableFuture().join().next();
+    }
+
+    private Bookmark bookmark() {
+        try {
+            return Bookmark.parse(from);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--from must be an offset, start or end, not '" + from + "'", e);
+        }
     }
 
     private Bookmark find(Feed feed, OffsetDateTime time) {

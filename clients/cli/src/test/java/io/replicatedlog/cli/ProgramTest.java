@@ -404,4 +404,10 @@ class ProgramTest {
         int status = Program.run(new Shell(in, out, err, environment, any -> isTerminal), arguments);
         return new Result(status, out.toString(UTF_8), err.toString(UTF_8));
     }
+
+    @Test
+    void shouldNameTheValidFormsOfATimeAndOfAPlace() {
+        assertThat(run("read", "--since", "2026-01-01").err()).contains("'2026-01-01' is not a time such as");
+        assertThat(run("read", "--from", "last").err()).contains("must be an offset, start or end, not 'last'");
+    }
 }
