@@ -48,6 +48,8 @@
     <excluded.groups>exhaustive</excluded.groups>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
     <simulation.seeds>10</simulation.seeds>
+    <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven. -->
+    <argLine>-XX:TieredStopAtLevel=1</argLine>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
@@ -298,6 +300,7 @@
         <excluded.groups/>
         <integration.tests>**/*IT.java</integration.tests>
         <simulation.seeds>30</simulation.seeds>
+        <argLine/>
       </properties>
     </profile>
     <!-- -Dtest=none skips the unit tests. A misspelled name of a test still fails the build. -->

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -184,6 +185,7 @@ class AuditTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void shouldVerifyEachNodeByItself() {
         succeed(SEAL);
         try (FakeLog forged = new FakeLog();
@@ -533,6 +535,7 @@ class AuditTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void shouldSignWhileALongSealRunsAndShowItsProgressOnATerminal() {
         log.fillTo(10_600, "m");
         log.pageEntries = 200;
@@ -555,6 +558,7 @@ class AuditTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void shouldFollowThroughAnOutageAndAcceptOnlyTheFirstGap() {
         log.start = 1;
         ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -136,6 +136,7 @@ class ConsumerThreadsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void shouldSayWhyItWaitsForAReadOnlyLog() {
         status.set(503);
 

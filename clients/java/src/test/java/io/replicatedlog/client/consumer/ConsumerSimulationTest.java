@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,7 @@ class ConsumerSimulationTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
+    @Tag("exhaustive")
     void shouldCatch(Mutant mutant, @TempDir Path classes) throws Exception {
         compile(mutant, classes);
         Method run = new MutantLoader(classes)
