@@ -6,9 +6,6 @@ interface Connection {
     /** Returns the node that was asked last. */
     int node();
 
-    /** Returns whether the node has begun to send events. */
-    boolean isOpen();
-
     /** Sends the request, and reads the first events without a call of {@link #read}. */
     void open(NodeRequest request);
 

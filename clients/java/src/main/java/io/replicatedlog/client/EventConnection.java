@@ -94,11 +94,6 @@ final class EventConnection implements Connection, Flow.Subscriber<List<ByteBuff
     }
 
     @Override
-    public boolean isOpen() {
-        return body != null;
-    }
-
-    @Override
     public void open(NodeRequest request) {
         openedMs = nodes.time().nowMs();
         readingSinceMs = openedMs;

@@ -62,8 +62,8 @@ final class PageConnection implements Connection {
         return node;
     }
 
-    @Override
-    public boolean isOpen() {
+    /** Returns whether the node has answered a read. */
+    private boolean isOpen() {
         return logId != null;
     }
 
