@@ -114,12 +114,7 @@ public final class Leadership implements Replica.Listener {
      * @param ids draws the ids of new logs
      */
     public record Environment(
-            Executor executor, Scheduler scheduler, Clock clock, RandomGenerator random, Supplier<UUID> ids) {
-
-        Environment on(Executor others, Scheduler scheduler) {
-            return new Environment(others, scheduler, clock, random, ids);
-        }
-    }
+            Executor executor, Scheduler scheduler, Clock clock, RandomGenerator random, Supplier<UUID> ids) {}
 
     public Leadership(Settings settings, Parts parts, Environment environment) {
         this.settings = settings;
@@ -330,13 +325,14 @@ public final class Leadership implements Replica.Listener {
 
     /**
      * Transfers leadership to the most up-to-date follower because this process stops; this node starts no election
-     * afterwards. A stopping process runs no scheduled tasks and receives no heartbeats. The transfer is therefore
-     * complete once this node has stepped down, and it runs on the given threads.
+     * afterwards. A stopping server accepts no connections, so the successor's request for a vote may never arrive. This
+     * node therefore steps down as soon as the successor has started its election.
      *
      * @return whether this node is no longer the primary
      */
-    public CompletionStage<Boolean> transferLeadershipOnStop(Executor executor, Scheduler scheduler) {
+    public CompletionStage<Boolean> transferLeadershipOnStop() {
         elections.stop();
-        return transfer.transferLeadershipOnStop(executor, scheduler);
+        return transfer.transferLeadershipOnStop(
+                () -> primaryRole.resign("The node stopped while this append waited", "it is stopping"));
     }
 }

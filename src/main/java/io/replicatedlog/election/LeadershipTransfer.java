@@ -6,11 +6,9 @@ import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
-import io.replicatedlog.runtime.Scheduler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.logging.Logger;
 
@@ -44,23 +42,21 @@ final class LeadershipTransfer {
             throw new IllegalStateException(
                     "Leadership transfer refused: " + to + " is not a healthy follower of this node");
         }
-        return new Transfer(to, () -> isPrimary(to), environment).run();
+        return new Transfer(to, () -> isPrimary(to), () -> {}).run();
     }
 
     /**
      * Transfers leadership to the most up-to-date follower because this process stops.
      *
+     * @param stepDown runs once that follower has started its election
      * @return whether this node is no longer the primary
      */
-    CompletionStage<Boolean> transferLeadershipOnStop(Executor executor, Scheduler scheduler) {
+    CompletionStage<Boolean> transferLeadershipOnStop(Runnable stepDown) {
+        BooleanSupplier isOver = () -> parts.primaryLog().currentEpoch().isEmpty();
         return parts.replication()
                 .furthestFollower()
                 .filter(member -> parts.primaryLog().isEstablished())
-                .map(member -> new Transfer(
-                                member,
-                                () -> parts.primaryLog().currentEpoch().isEmpty(),
-                                environment.on(executor, scheduler))
-                        .run())
+                .map(member -> new Transfer(member, isOver, stepDown).run())
                 .orElseGet(() -> CompletableFuture.completedFuture(true));
     }
 
@@ -70,7 +66,7 @@ final class LeadershipTransfer {
      * @return whether it is the primary before the time-out
      */
     CompletionStage<Boolean> awaitLeadership(Member of) {
-        return new Transfer(of, () -> isPrimary(of), environment).await();
+        return new Transfer(of, () -> isPrimary(of), () -> {}).await();
     }
 
     private boolean isPrimary(Member member) {
@@ -82,7 +78,7 @@ final class LeadershipTransfer {
 
         private final Member to;
         private final BooleanSupplier isOver;
-        private final Leadership.Environment threads;
+        private final Runnable electionStarted;
         private final long startedMs;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
 
@@ -90,11 +86,11 @@ final class LeadershipTransfer {
         private boolean isTold;
 
         /** @param isOver the condition that ends the transfer */
-        Transfer(Member to, BooleanSupplier isOver, Leadership.Environment threads) {
+        Transfer(Member to, BooleanSupplier isOver, Runnable electionStarted) {
             this.to = to;
             this.isOver = isOver;
-            this.threads = threads;
-            this.startedMs = threads.clock().nowMs();
+            this.electionStarted = electionStarted;
+            this.startedMs = environment.clock().nowMs();
         }
 
         /** @return whether the transfer ended within its time-out */
@@ -113,7 +109,7 @@ final class LeadershipTransfer {
         private synchronized void step() {
             Optional<Epoch> currentEpoch = parts.primaryLog().currentEpoch();
             boolean hasEnded = isOver.getAsBoolean();
-            if (hasEnded || threads.clock().nowMs() - startedMs >= timeoutMs) {
+            if (hasEnded || environment.clock().nowMs() - startedMs >= timeoutMs) {
                 try {
                     parts.readOnlyMode().leave(Cause.TRANSFER);
                 } finally { // leave() fails in a stopping server without beans; the caller still needs an answer
@@ -125,14 +121,16 @@ final class LeadershipTransfer {
                     && !isTold
                     && parts.primaryLog().held(to) >= parts.primaryLog().end()) {
                 isTold = true;
-                threads.executor().execute(() -> tell(currentEpoch.get()));
+                environment.executor().execute(() -> tell(currentEpoch.get()));
             }
-            threads.scheduler().after(STEP_MS, this::step);
+            environment.scheduler().after(STEP_MS, this::step);
         }
 
         private void tell(Epoch over) {
             Failure.staged(() -> parts.peers().apply(to).startElection(over)).whenComplete((nothing, failure) -> {
-                if (failure != null) {
+                if (failure == null) {
+                    electionStarted.run();
+                } else {
                     LOG.log(FINE, Failure.unwrap(failure), () -> to + " has not started an election; trying again");
                     synchronized (this) {
                         isTold = false;

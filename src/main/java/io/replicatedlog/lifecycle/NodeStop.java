@@ -77,6 +77,15 @@ public class NodeStop {
     }
 
     private void stop() throws InterruptedException {
+        threads.replaceServerThreads();
+        try {
+            answerAndTransfer();
+        } finally {
+            threads.stopTimer();
+        }
+    }
+
+    private void answerAndTransfer() throws InterruptedException {
         long startMs = Clock.SYSTEM.nowMs();
         requests.refuseRequests();
         node.releaseReaders();
@@ -95,11 +104,9 @@ public class NodeStop {
         }
     }
 
-    /** The server's threads start no tasks by now. */
     private CompletableFuture<Boolean> transferLeadership() {
         return config.failover() == NodeConfig.Failover.AUTOMATIC
-                ? Failure.staged(() -> node.leadership().transferLeadershipOnStop(threads.answers(), threads.answers()))
-                        .toCompletableFuture()
+                ? Failure.staged(node.leadership()::transferLeadershipOnStop).toCompletableFuture()
                 : CompletableFuture.completedFuture(true);
     }
 

@@ -12,6 +12,8 @@ import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -57,11 +59,17 @@ public class NodeThreads implements Executor, Scheduler {
     private RetryingExecutor threads;
     private RetryingExecutor answers;
 
+    /** Runs the tasks in place of the server's threads while the node stops. */
+    private ExecutorService replacement;
+
+    private volatile boolean isReplaced;
+
     @PostConstruct
     void start() {
         timer = new ScheduledThreadPoolExecutor(1, threadFactory);
         timer.setRemoveOnCancelPolicy(true);
         timer.prestartCoreThread();
+        replacement = Executors.newCachedThreadPool(threadFactory);
         threads = neverRefusing(executor);
         answering =
                 new ThreadPoolExecutor(ANSWERING, ANSWERING, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
@@ -71,7 +79,7 @@ public class NodeThreads implements Executor, Scheduler {
         } catch (OutOfMemoryError e) {
             LOG.log(FINE, "The system has no free threads; later tasks start the missing ones", e);
         }
-        answers = neverRefusing(answering);
+        answers = new RetryingExecutor(answering, this::schedule);
         bodies = new ThreadPoolExecutor(0, MAX_SLOW_CLIENTS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
         readers = new ElasticThreads(
                 2 * Runtime.getRuntime().availableProcessors(), MAX_SLOW_CLIENTS, threadFactory, this);
@@ -82,12 +90,26 @@ public class NodeThreads implements Executor, Scheduler {
         bodies.shutdownNow();
         readers.stop().forEach(answers::execute); // the remaining tasks end their streams
         answering.shutdown();
-        timer.shutdownNow();
+        replacement.shutdown();
+        stopTimer();
     }
 
-    /** An executor that repeats each task that the given one refuses. */
-    public RetryingExecutor neverRefusing(Executor refusing) {
-        return new RetryingExecutor(refusing, this::schedule);
+    /** An executor that repeats each task that the given one of the server refuses. */
+    public RetryingExecutor neverRefusing(ManagedExecutorService server) {
+        return new RetryingExecutor(task -> (isReplaced ? replacement : server).execute(task), this::schedule);
+    }
+
+    /**
+     * Runs all tasks on threads of the node from now on. The server refuses them once the process is told to end, but a
+     * primary must still force its log and bring its successor up to date.
+     */
+    public void replaceServerThreads() {
+        isReplaced = true;
+    }
+
+    /** Runs no scheduled task from now on, so the node sends no more heartbeats. */
+    public void stopTimer() {
+        timer.shutdownNow();
     }
 
     /**

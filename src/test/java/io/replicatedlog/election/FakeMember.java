@@ -32,6 +32,7 @@ final class FakeMember implements UnaskedPeer {
     private final List<VoteRequest> voteRequests = new ArrayList<>();
     private final List<Batch> batches = new ArrayList<>();
     private final List<Epoch> transfers = new ArrayList<>();
+    private final CompletableFuture<Void> electionStarted = new CompletableFuture<>();
     private final List<CompletableFuture<ReadIndex>> indexes = new ArrayList<>();
     private final List<Long> pages = new ArrayList<>();
     private CompletableFuture<LogPosition> preVote;
@@ -64,7 +65,7 @@ final class FakeMember implements UnaskedPeer {
     @Override
     public CompletionStage<Void> startElection(Epoch over) {
         transfers.add(over);
-        return new CompletableFuture<>();
+        return electionStarted;
     }
 
     @Override
@@ -119,6 +120,10 @@ final class FakeMember implements UnaskedPeer {
 
     void failsVoteRequest(Exception failure) {
         vote.completeExceptionally(failure);
+    }
+
+    void startsItsElection() {
+        electionStarted.complete(null);
     }
 
     /** Acknowledges everything below this offset. */

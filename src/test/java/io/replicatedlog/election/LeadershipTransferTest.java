@@ -57,7 +57,8 @@ class LeadershipTransferTest {
         assertThat(node.second.transfers())
                 .containsExactly(node.stored().currentEpoch().orElseThrow());
         assertThat(transferred).isNotDone();
-        node.votesFor(2, 20);
+        node.second.startsItsElection();
+        assertThat(node.role()).as("although the successor has not called").isEqualTo(Leadership.Role.SECONDARY);
         node.passes(10);
         assertThat(transferred).isCompletedWithValue(true);
     }

@@ -354,7 +354,7 @@ final class SampleNode {
 
     /** The process stops. */
     CompletableFuture<Boolean> stops() {
-        return leadership.transferLeadershipOnStop(this::execute, time).toCompletableFuture();
+        return leadership.transferLeadershipOnStop().toCompletableFuture();
     }
 
     // --- then

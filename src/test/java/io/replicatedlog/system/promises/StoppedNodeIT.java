@@ -107,6 +107,34 @@ class StoppedNodeIT {
         }
     }
 
+    /** The server has closed its port and its executor by the time the successor can take the last entry. */
+    @Test
+    @Order(3)
+    void shouldHandEveryEntryToASuccessorThatIsBehind() {
+        LibertyNode primary = cluster.primary();
+        primary.configure(Map.of(
+                "REPLICATEDLOG_FAILOVER", "automatic",
+                "REPLICATEDLOG_ELECTION_TIMEOUT_MS", "10000",
+                "HEALTHCHECK_PERIOD_MILLISECOND", "10000",
+                "REQUEST_TIMEOUT_MILLISECONDS", "10000",
+                "REPLICATEDLOG_MAX_BATCH_ENTRIES", "1"));
+        cluster.heal();
+        List<LibertyNode> followers = List.of(secondary, cluster.secondary(2));
+        assertThat(primary.client().append("on all nodes", 3).status()).isEqualTo(200);
+        followers.forEach(LibertyNode::freeze);
+        for (String message : List.of("under way", "not sent yet")) {
+            assertThat(primary.client().append(message, 1).status()).isEqualTo(200);
+        }
+
+        Command.run("kill", String.valueOf(primary.pid()));
+        await().atMost(LIMIT).until(() -> primary.logSinceStart().contains("Stopping; "));
+        followers.forEach(LibertyNode::thaw);
+        primary.awaitExit();
+
+        assertThat(primary.logSinceStart()).doesNotContain("Leadership transfer failed");
+        assertThat(cluster.awaitLeader().client().messages()).endsWith("under way", "not sent yet");
+    }
+
     /** Appends messages one after the other on a persistent connection. */
     private Answer appendUntilRefused(String name) {
         LogClient client = new LogClient(secondary.url(), LIMIT);
