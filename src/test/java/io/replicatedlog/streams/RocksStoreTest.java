@@ -2,8 +2,11 @@ package io.replicatedlog.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.log.StorageException;
+import io.replicatedlog.system.fixture.Command;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,6 +107,30 @@ class RocksStoreTest {
         store.compact();
 
         assertThat(bytes()).isLessThan(before / 5);
+    }
+
+    /** The store checks the free space first, but this one write is larger than all of it. */
+    @Test
+    void shouldKeepItsContentIfAWriteFillsTheDisk() {
+        String disk = data.toString();
+        assumeTrue(
+                Command.succeeds("mount", "-t", "tmpfs", "-o", "size=70m", "replicated-log-test", disk),
+                "a file system can be mounted");
+        try {
+            store.write(Map.of("before", new byte[1]));
+
+            assertThatThrownBy(() -> store.write(values(new byte[8_000])))
+                    .isInstanceOf(StorageException.class)
+                    .hasStackTraceContaining("No space left on device");
+
+            assertThat(store.scan("", "z", 9)).containsOnlyKeys("before");
+            Command.run("mount", "-o", "remount,size=200m", disk);
+            store.write(Map.of("after", new byte[1]));
+            assertThat(store.scan("", "z", 9)).containsOnlyKeys("after", "before");
+        } finally {
+            close();
+            Command.run("umount", disk);
+        }
     }
 
     private static Map<String, byte[]> values(byte[] value) {

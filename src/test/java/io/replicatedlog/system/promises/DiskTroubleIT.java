@@ -1,9 +1,12 @@
 package io.replicatedlog.system.promises;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.streams.IndexLimits;
+import io.replicatedlog.streams.RocksStore;
 import io.replicatedlog.system.faults.ForceFaults;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -12,6 +15,7 @@ import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SharedCluster;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -39,18 +45,20 @@ class DiskTroubleIT {
     void shouldRefuseAppendsWhileTheDiskIsFullAndResumeAutomatically() throws Exception {
         assumeTrue(
                 Command.succeeds(
-                        "mount", "-t", "tmpfs", "-o", "size=32m", "replicated-log-test", mountPoint.toString()),
+                        "mount", "-t", "tmpfs", "-o", "size=96m", "replicated-log-test", mountPoint.toString()),
                 "a file system can be mounted");
         LibertyNode node = LibertyCluster.node(
                 "disk-trouble", "full", Map.of("REPLICATEDLOG_DATA_DIRECTORY", mountPoint + "/data"));
         try {
             LogClient primary = node.launch().awaitReady().client();
             assertThat(primary.append("before", 1).status()).isEqualTo(200);
-            Path filler = Files.write(mountPoint.resolve("filler"), new byte[20 * 1024 * 1024]);
+            saveAnIndexOfStreams(node);
+            Path filler = leaveFree(8 << 20);
             String message = "x".repeat(100_000);
-            Answer answer = primary.append(message, 1);
-            for (int i = 0; i < 300 && answer.status() == 200; i++) {
-                answer = primary.append(message, 1);
+            int stored = 0;
+            Answer answer = primary.append("large", message, 1, 30_000);
+            while (answer.status() == 200 && ++stored < 300) {
+                answer = primary.append("large", message, 1, 30_000);
             }
 
             assertThat(answer.status()).isEqualTo(507);
@@ -68,16 +76,41 @@ class DiskTroubleIT {
             assertThat(primary.cluster().getJsonObject("storage")).doesNotContainKey("full");
 
             assertThat(primary.append("after", 1).offset()).isEqualTo(end);
+
             node.kill();
+            filler = leaveFree(1 << 20);
             assertThat(node.launch().awaitReady().client().messages())
                     .hasSize((int) end + 1)
                     .startsWith("before")
                     .endsWith("after")
                     .doesNotContain("refused");
+            assertThat(primary.messages("order-17")).containsExactly("placed");
+            assertThat(primary.messages("large")).hasSize(stored);
+            Files.delete(filler);
+            String create = "{\"entries\":[{\"stream\":\"%s\",\"message\":\"new\"}],\"expect\":{\"%<s\":null}}";
+            assertThat(Stream.of("order-17", "large", "unused"))
+                    .map(stream -> primary.post("/api/v1/append", create.formatted(stream))
+                            .status())
+                    .containsExactly(412, 412, 200);
         } finally {
             node.close();
             Command.succeeds("umount", mountPoint.toString());
         }
+    }
+
+    private static void saveAnIndexOfStreams(LibertyNode node) {
+        String entries = IntStream.range(0, IndexLimits.DEFAULT.bufferedValues())
+                .mapToObj("{\"stream\":\"order-%d\",\"message\":\"placed\"}"::formatted)
+                .collect(joining(",", "{\"entries\":[", "]}"));
+        assertThat(node.client().post("/api/v1/append", entries).status()).isEqualTo(200);
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> Files.exists(node.data().resolve(RocksStore.FOLDER).resolve("CURRENT")));
+    }
+
+    /** @return the file that takes the rest of the disk */
+    private Path leaveFree(int bytes) throws IOException {
+        return Files.write(
+                mountPoint.resolve("filler"), new byte[(int) mountPoint.toFile().getUsableSpace() - bytes]);
     }
 
     @Test
