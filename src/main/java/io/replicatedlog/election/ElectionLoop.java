@@ -210,7 +210,7 @@ final class ElectionLoop {
     }
 
     private void startElectionAfter(PreVote won) {
-        if (state.end(won)) {
+        if (state.end(won) && !isStopping) {
             state.learn(won.epoch());
             voters().ifPresent(this::startElection);
         }

@@ -151,6 +151,11 @@ public final class Leadership implements Replica.Listener {
         elections.start();
     }
 
+    /** Starts no election from now on, because this process stops. */
+    public void stop() {
+        elections.stop();
+    }
+
     public Role role() {
         if (parts.primaryLog().currentEpoch().isPresent()) {
             return Role.PRIMARY;
@@ -324,14 +329,13 @@ public final class Leadership implements Replica.Listener {
     }
 
     /**
-     * Transfers leadership to the most up-to-date follower because this process stops; this node starts no election
-     * afterwards. A stopping server accepts no connections, so the successor's request for a vote may never arrive. This
-     * node therefore steps down as soon as the successor has started its election.
+     * Transfers leadership to the most up-to-date follower because this process stops. A stopping server accepts no
+     * connections, so the successor's request for a vote may never arrive. This node therefore steps down as soon as the
+     * successor has started its election.
      *
      * @return whether this node is no longer the primary
      */
     public CompletionStage<Boolean> transferLeadershipOnStop() {
-        elections.stop();
         return transfer.transferLeadershipOnStop(
                 () -> primaryRole.resign("The node stopped while this append waited", "it is stopping"));
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Refuses requests once the process is told to end. The server accepts requests on open connections for 10 s more, but
- * its threads start no new tasks, so requests that need them would never be answered. Thread-safe.
+ * the node's timer stops, so requests that wait would never be answered. Thread-safe.
  */
 @ApplicationScoped
 public class Shutdown {
@@ -28,7 +28,10 @@ public class Shutdown {
         return isStopping;
     }
 
-    /** The answer to a request that arrives during the shutdown, or still waits then; nothing was stored for it. */
+    /**
+     * The answer to a request that arrives during the shutdown, or still waits then. No message was stored for it. An
+     * operator's command may have taken effect, and can be repeated.
+     */
     public static BadRequestProblem refusal() {
         return new BadRequestProblem(ProblemType.STOPPING, "This node is stopping; send the request to another node");
     }

@@ -77,6 +77,7 @@ public class NodeStop {
     }
 
     private void stop() throws InterruptedException {
+        node.leadership().stop();
         threads.replaceServerThreads();
         try {
             answerAndTransfer();

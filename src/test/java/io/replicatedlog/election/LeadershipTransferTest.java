@@ -69,6 +69,17 @@ class LeadershipTransferTest {
     }
 
     @Test
+    void shouldStartNoElectionAfterAPreVoteThatEndsWhileItStops() {
+        node.startsPreVote();
+        node.stops();
+
+        node.second.grantsPreVote(node.position());
+        node.third.grantsPreVote(node.position());
+
+        assertThat(node.stored().epoch()).isEqualTo(LAST_EPOCH);
+    }
+
+    @Test
     void shouldStartNoElectionWhileItStops() {
         node.stops();
 

@@ -354,6 +354,7 @@ final class SampleNode {
 
     /** The process stops. */
     CompletableFuture<Boolean> stops() {
+        leadership.stop();
         return leadership.transferLeadershipOnStop().toCompletableFuture();
     }
 

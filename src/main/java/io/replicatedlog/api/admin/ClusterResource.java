@@ -4,6 +4,7 @@ import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.Shutdown;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -48,6 +49,9 @@ public class ClusterResource {
     @Inject
     private PrimaryClient toPrimary;
 
+    @Inject
+    private Shutdown shutdown;
+
     @GET
     public Response cluster() {
         boolean leads = leadership.role() == Leadership.Role.PRIMARY;
@@ -73,7 +77,7 @@ public class ClusterResource {
     public CompletionStage<Response> promote(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         return bodies.read(body, bytes -> bytes)
-                .thenCompose(bytes -> promotion.promote(request, bytes))
+                .thenCompose(bytes -> shutdown.unlessStopped(promotion.promote(request, bytes)))
                 .exceptionally(ProblemMapper::answer);
     }
 
@@ -88,7 +92,7 @@ public class ClusterResource {
     public CompletionStage<Response> add(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         return bodies.read(body, bytes -> bytes)
-                .thenCompose(bytes -> nodes.add(request, bytes))
+                .thenCompose(bytes -> shutdown.unlessStopped(nodes.add(request, bytes)))
                 .exceptionally(ProblemMapper::answer);
     }
 
@@ -97,6 +101,7 @@ public class ClusterResource {
     @Path("/nodes")
     @RolesAllowed(Roles.ADMIN)
     public CompletionStage<Response> remove(@Context HttpHeaders headers, @QueryParam("url") String url) {
-        return nodes.remove(PrimaryClient.Request.of(headers), url).exceptionally(ProblemMapper::answer);
+        return shutdown.unlessStopped(nodes.remove(PrimaryClient.Request.of(headers), url))
+                .exceptionally(ProblemMapper::answer);
     }
 }

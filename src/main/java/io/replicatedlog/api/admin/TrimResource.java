@@ -7,10 +7,10 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.primary.PrimaryLog;
-import jakarta.annotation.Resource;
+import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
-import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
@@ -45,23 +45,26 @@ public class TrimResource {
     @Inject
     private PrimaryClient toPrimary;
 
+    @Inject
+    private Shutdown shutdown;
+
     /** Runs the trim, which forces files to disk and must not block a container thread that reads requests. */
-    @Resource
-    private ManagedExecutorService executor;
+    @Inject
+    private NodeThreads threads;
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> trim(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         return bodies.read(body, bytes -> bytes)
-                .thenCompose(bytes -> trim(request, bytes))
+                .thenCompose(bytes -> shutdown.unlessStopped(trim(request, bytes)))
                 .exceptionally(ProblemMapper::answer);
     }
 
     private CompletionStage<Response> trim(PrimaryClient.Request request, byte[] body) {
         long before = before(body);
         return toPrimary.send(
-                request, "POST", PATH, body, () -> CompletableFuture.supplyAsync(() -> trim(before), executor));
+                request, "POST", PATH, body, () -> CompletableFuture.supplyAsync(() -> trim(before), threads));
     }
 
     private Response trim(long before) {

@@ -8,7 +8,7 @@ import io.replicatedlog.api.append.AppendAnswer;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.ShortBody;
-import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Scheduler;
 import jakarta.json.Json;
@@ -44,6 +44,7 @@ final class Delivery {
     private final BiFunction<byte[], Integer, CompletionStage<Response>> append;
     private final Scheduler scheduler;
     private final Clock clock;
+    private final Shutdown shutdown;
     private final CompletableFuture<Response> answer = new CompletableFuture<>();
 
     private int done;
@@ -61,11 +62,13 @@ final class Delivery {
             List<byte[]> bodies,
             BiFunction<byte[], Integer, CompletionStage<Response>> append,
             Scheduler scheduler,
-            Clock clock) {
+            Clock clock,
+            Shutdown shutdown) {
         this.bodies = bodies;
         this.append = append;
         this.scheduler = scheduler;
         this.clock = clock;
+        this.shutdown = shutdown;
     }
 
     /** @return one answer for all appends */
@@ -74,13 +77,20 @@ final class Delivery {
             answer.complete(Response.ok("{\"count\":0}", MediaType.APPLICATION_JSON_TYPE)
                     .build());
         } else {
-            send();
+            sendWhen(CompletableFuture.completedFuture(null));
         }
         return answer;
     }
 
-    private void send() {
-        Failure.staged(() -> append.apply(bodies.get(done), done))
+    /** A stop ends the pause, and counts as the answer to the append. */
+    private void sendAfter(long pauseMs) {
+        CompletableFuture<Void> pause = new CompletableFuture<>();
+        sendWhen(shutdown.unlessStopped(pause));
+        scheduler.after(pauseMs, () -> pause.complete(null));
+    }
+
+    private void sendWhen(CompletionStage<Void> due) {
+        due.thenCompose(now -> append.apply(bodies.get(done), done))
                 .exceptionally(ProblemMapper::answer)
                 .thenAccept(this::answered)
                 .exceptionally(failure -> {
@@ -102,7 +112,7 @@ final class Delivery {
                 || ProblemType.STOPPING.uri().equals(json.getString("type", ""))
                         && response.getEntity() instanceof ShortBody;
         if (mayPass && clock.nowMs() - failedMs < PATIENCE_MS) {
-            scheduler.after(PAUSE_MS, this::send);
+            sendAfter(PAUSE_MS);
         } else if ((done > 0 || isInDoubt) && !ProblemType.KEY_REUSED.uri().equals(json.getString("type", ""))) {
             answer.complete(Problem.response(
                     ProblemType.OUTCOME_UNKNOWN,
@@ -118,7 +128,7 @@ final class Delivery {
         events += json.getInt("count");
         failedMs = Long.MAX_VALUE;
         if (++done < bodies.size()) {
-            scheduler.after(0, this::send); // not on a thread that answers clients
+            sendAfter(0); // not on a thread that answers clients
             return;
         }
         AppendAnswer all = new AppendAnswer(

@@ -13,6 +13,7 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.runtime.Clock;
@@ -80,6 +81,9 @@ public class IngestResource {
     private NodeThreads threads;
 
     @Inject
+    private Shutdown shutdown;
+
+    @Inject
     @ConfigProperty(name = "CORS_ALLOWED_ORIGINS")
     private Optional<String> allowedOrigins;
 
@@ -128,7 +132,8 @@ public class IngestResource {
                                             authorization,
                                             client),
                                     threads,
-                                    Clock.SYSTEM)
+                                    Clock.SYSTEM,
+                                    shutdown)
                             .start();
                 })
                 .whenComplete((answer, failure) -> heap.release())

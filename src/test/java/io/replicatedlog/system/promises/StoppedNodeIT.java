@@ -9,6 +9,10 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Metrics;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -79,26 +83,38 @@ class StoppedNodeIT {
     /** Every append waits, because the second secondary is dead. */
     @Test
     @Order(2)
-    void shouldAnswerAllWaitingClientsWithinTwoSeconds() {
+    void shouldAnswerAllWaitingClientsWithinTwoSeconds() throws IOException {
         cluster.heal();
         cluster.secondary(2).kill();
         for (LibertyNode node : List.of(secondary, cluster.primary())) {
             LogClient client = new LogClient(node.url(), LIMIT);
             long end = cluster.primary().client().end();
             CompletableFuture<Answer> append = client.appendAsync("waits", 3);
-            await().until(() -> client.cluster().getInt("committed") > end);
+            CompletableFuture<Answer> ingest = client.postAsync("/api/v1/ingest/events?w=3", "{}");
+            await().until(() -> client.cluster().getInt("committed") > end + 1);
             List<CompletableFuture<Answer>> readers = Stream.of("entries", "streams/quiet")
                     .map(path -> client.request("/api/v1/" + path + "?from=end&waitMs=60000"))
                     .map(request -> client.sendAsync(request.build()))
                     .toList();
             await().until(() -> Metrics.of(client).value("replicatedlog_waiting_readers") == 2);
 
-            Command.run("kill", String.valueOf(node.pid()));
+            try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                CompletableFuture<Answer> command = client.postAsync(
+                        "/api/v1/cluster/nodes", "{\"url\":\"http://127.0.0.1:" + silent.getLocalPort() + "\"}");
+                silent.setSoTimeout((int) LIMIT.toMillis());
+                try (Socket call = silent.accept()) {
+                    assertThat(call.getInputStream().read()).isPositive();
 
-            assertThat(CompletableFuture.allOf(readers.get(0), readers.get(1), append))
-                    .succeedsWithin(Duration.ofSeconds(2));
+                    Command.run("kill", String.valueOf(node.pid()));
+
+                    assertThat(CompletableFuture.allOf(readers.get(0), readers.get(1), append, ingest, command))
+                            .succeedsWithin(Duration.ofSeconds(2));
+                }
+                assertThat(command.join().problem()).isEqualTo("stopping");
+            }
             assertThat(readers).extracting(reader -> reader.join().status()).containsOnly(200);
             assertThat(append.join().problem()).isEqualTo("outcome-unknown");
+            assertThat(ingest.join().problem()).isEqualTo("outcome-unknown");
             node.stop();
             if (node == secondary) {
                 secondary.launch().awaitReady();
@@ -112,9 +128,12 @@ class StoppedNodeIT {
     @Order(3)
     void shouldHandEveryEntryToASuccessorThatIsBehind() {
         LibertyNode primary = cluster.primary();
+        for (LibertyNode node : cluster.nodes()) {
+            node.close();
+            node.configure(Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "5000"));
+        }
         primary.configure(Map.of(
                 "REPLICATEDLOG_FAILOVER", "automatic",
-                "REPLICATEDLOG_ELECTION_TIMEOUT_MS", "10000",
                 "HEALTHCHECK_PERIOD_MILLISECOND", "10000",
                 "REQUEST_TIMEOUT_MILLISECONDS", "10000",
                 "REPLICATEDLOG_MAX_BATCH_ENTRIES", "1"));
