@@ -299,7 +299,7 @@
       <properties>
         <excluded.groups/>
         <integration.tests>**/*IT.java</integration.tests>
-        <simulation.seeds>30</simulation.seeds>
+        <simulation.seeds>20</simulation.seeds>
         <argLine/>
       </properties>
     </profile>

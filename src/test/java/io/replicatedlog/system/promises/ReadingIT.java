@@ -63,10 +63,12 @@ class ReadingIT {
         cluster.heal();
         primary = cluster.primary().client();
         secondary = cluster.secondary(1).client();
+        // A node notices that a reader of the previous test is gone when it writes to that reader.
+        await().atMost(Duration.ofSeconds(20)).until(() -> {
+            primary.append("to the readers", 1);
+            return readers(primary) + readers(secondary) == 0;
+        });
         assertThat(primary.post("/api/test/clean", "").status()).isEqualTo(200);
-        for (LogClient node : List.of(primary, secondary)) {
-            awaitReaders(node, 0); // the readers of the previous test are gone
-        }
     }
 
     @Test
@@ -517,7 +519,11 @@ class ReadingIT {
         await(readers + " readers wait")
                 .atMost(Duration.ofSeconds(20))
                 .pollInterval(Duration.ofMillis(50))
-                .until(() -> Metrics.of(node).value("replicatedlog_waiting_readers") == readers);
+                .until(() -> readers(node) == readers);
+    }
+
+    private static double readers(LogClient node) {
+        return Metrics.of(node).value("replicatedlog_waiting_readers");
     }
 
     private static List<Long> offsets(JsonObject page) {

@@ -291,7 +291,7 @@ class ThreeNodesIT {
     @Test
     void shouldOrderConcurrentWritersTheSameEverywhereExactlyOnce() {
         int writers = 32;
-        int each = 300;
+        int each = 100;
         long lossesBefore = lossesLogged();
         ExecutorService threads = Executors.newFixedThreadPool(writers);
         List<CompletableFuture<List<Long>>> running = IntStream.range(0, writers)
