@@ -76,7 +76,7 @@ class RollingUpgradeIT {
             }
 
             assertThat(updated.data().resolve("identity")).content().startsWith("replicated-log identity 5");
-            upgradeUnderLoad(old, updated);
+            upgradeUnderLoad(release, old, updated);
             await().untilAsserted(() -> assertThat(both)
                     .allSatisfy(node -> assertThat(node.data().resolve("identity"))
                             .content()
@@ -131,16 +131,27 @@ class RollingUpgradeIT {
                         .build());
     }
 
-    /** A client appends to a stream all the time, first in the records of the release, then in the new ones. */
-    private void upgradeUnderLoad(LibertyNode old, LibertyNode updated) {
+    /**
+     * A client appends all the time, first in the records of the release, then in the new ones. It uses a stream if the
+     * release has streams.
+     */
+    private void upgradeUnderLoad(Release release, LibertyNode old, LibertyNode updated) {
         AtomicBoolean isOver = new AtomicBoolean();
         try (LogClient log = LogClient.of(old.url(), updated.url())) {
-            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
-                do {
-                    String message = "under load " + messages.size();
+            Runnable append = () -> {
+                String message = "under load " + messages.size();
+                if (release.hasStreams()) {
                     log.stream(STOCK).append(message).toCompletableFuture().join();
                     streams.get(STOCK).add(message);
-                    messages.add(message);
+                } else {
+                    log.append(message).toCompletableFuture().join();
+                }
+                messages.add(message);
+            };
+            append.run();
+            CompletableFuture<Void> load = CompletableFuture.runAsync(() -> {
+                do {
+                    append.run();
                 } while (!isOver.get());
             });
             try {
