@@ -16,7 +16,7 @@ RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:ins
 COPY src/main/ src/main/
 RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:create liberty:deploy
 # Only the features that the configuration names, and those of doors that are still open: they can be closed when a container starts.
-RUN TLS=on CLIENT_AUTHENTICATION=jwt TELEMETRY=on \
+RUN TLS=on TELEMETRY=on \
       target/liberty/wlp/bin/server package replicated-log --include=minify --archive=/build/minified.jar && \
     mkdir /node && cd /node && jar xf /build/minified.jar wlp && chmod +x wlp/bin/server
 # The commands. Maven reads the POM of every module, also of those that it does not build.

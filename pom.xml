@@ -37,6 +37,7 @@
     <reactive-messaging.version>3.0.1</reactive-messaging.version>
     <reactive-streams-operators.version>3.0.1</reactive-streams-operators.version>
     <rocksdb.version>11.8.1</rocksdb.version>
+    <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.3</jackson.version>
     <h2.version>2.5.252</h2.version>

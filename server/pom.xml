@@ -78,6 +78,12 @@
       <artifactId>jackson-core</artifactId>
       <version>${jackson.version}</version>
     </dependency>
+    <!-- Reads keys, and checks the signatures of tokens. -->
+    <dependency>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
+      <version>${nimbus-jose-jwt.version}</version>
+    </dependency>
     <!-- Draws the console's charts: served by this node, from META-INF/resources/webjars. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
@@ -458,7 +464,6 @@
                       <env key="JVM_ARGS" value="-XX:TieredStopAtLevel=1"/>
                       <env key="WLP_OUTPUT_DIR" value="${work}"/>
                       <env key="TLS" value="on"/>
-                      <env key="CLIENT_AUTHENTICATION" value="jwt"/>
                       <env key="TELEMETRY" value="on"/>
                       <arg line="package replicated-log --include=minify"/>
                       <arg value="--archive=${work}/minified.zip"/>

@@ -27,9 +27,9 @@
   <variable name="LOG_LEVEL" defaultValue="INFO"/>
   <variable name="LOG_TRACE" defaultValue="*=audit:io.replicatedlog.*=info"/>
 
-  <!-- Hidden messages go to trace.log. CWWKS5523E quotes a refused token. -->
+  <!-- Hidden messages go to trace.log. -->
   <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"
-           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,CWWKS5522E,CWWKS5523E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
+           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
 
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the
@@ -38,24 +38,28 @@
   <variable name="ACCESS_LOG" defaultValue="false"/>
   <httpAccessLogging id="accessLog" enabled="${ACCESS_LOG}" filePath="${server.output.dir}/logs/access.log"
                      logFormat="%{yyyy-MM-dd'T'HH:mm:ss.SSSZ}t %h &quot;%r&quot; %s %b %{R}W us" maxFileSize="20" maxFiles="5"/>
-  <httpEndpoint id="defaultHttpEndpoint" host="${HTTP_HOST}" httpPort="${HTTP_PORT}" accessLoggingRef="accessLog" onError="FAIL">
+  <!-- No HTTP/2: Open Liberty 26.0.0.5 blocks a thread for each stream until another thread has written it, so one page view can
+       stop the node. Clients fall back to HTTP/1.1. -->
+  <httpEndpoint id="defaultHttpEndpoint" host="${HTTP_HOST}" httpPort="${HTTP_PORT}" protocolVersion="http/1.1"
+                accessLoggingRef="accessLog" onError="FAIL">
     <headers setIfMissing="Cache-Control:no-store" add="Vary:Accept" remove="${list(removed.headers)}"/>
   </httpEndpoint>
   <!-- A client has 10 s for each 8 KiB, or chunk, of a body, and 75 s for its next request (clients close after 60 s). The application knows how large a body may
        be, and decompresses it: the platform takes one that breaks off for a whole one. -->
   <httpOptions id="defaultHttpOptions" removeServerHeader="true" readTimeout="10s" writeTimeout="30s" persistTimeout="75s"
-               limitNumHeaders="64" limitFieldSize="8192" AutoDecompression="false" NoCacheCookiesControl="false"/>
+               limitNumHeaders="64" limitFieldSize="16384" AutoDecompression="false" NoCacheCookiesControl="false"/>
   <!-- So long a server that stops lets answers end: as long as a primary may take to hand over. It waits up to 30 s for its own
        threads, and then, by default, for another minute. -->
   <channelfw chainQuiesceTimeout="10s"/>
   <webContainer servletDestroyWaitTime="1"/>
+  <!-- The application adds threads while these are blocked: ElasticPool. -->
+  <executor coreThreads="16" maxThreads="16"/>
   <variable name="HTTP_MAX_CONNECTIONS" defaultValue="25000"/>
   <tcpOptions id="defaultTCPOptions" maxOpenConnections="${HTTP_MAX_CONNECTIONS}"/>
 
   <!-- Doors that are closed, and traces that are sent, on demand. Only the environment is known when files are included; the
        application refuses to start where one was meant, and is not here. -->
   <include location="${server.config.dir}/tls-${env.TLS}.xml" optional="true"/>
-  <include location="${server.config.dir}/clients-${env.CLIENT_AUTHENTICATION}.xml" optional="true"/>
   <include location="${server.config.dir}/telemetry-${env.TELEMETRY}.xml" optional="true"/>
   <include location="${server.config.dir}/cors-${env.CORS}.xml" optional="true"/>
 

@@ -21,7 +21,6 @@
   <!-- The issuer of tokens may have a certificate of an authority that Java knows. Nodes may not. -->
   <ssl id="issuerSSLConfig" keyStoreRef="nodeKeyStore" trustStoreRef="trustStore" trustDefaultCerts="true"
        sslProtocol="TLSv1.3,TLSv1.2" verifyHostname="true"/>
-  <mpJwt id="defaultMpJwt" sslRef="issuerSSLConfig"/>
   <!-- Not named defaultKeyStore: the server would replace a missing file by a certificate that no caller trusts. -->
   <keyStore id="nodeKeyStore" location="${TLS_KEY_STORE}" password="${TLS_KEY_STORE_PASSWORD}" type="PKCS12"
             readOnly="true" updateTrigger="polled" pollingRate="2s"/>

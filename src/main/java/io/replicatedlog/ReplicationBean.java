@@ -28,10 +28,10 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.random.RandomGenerator;
 
 /**
  * Runs the {@link ReplicatedLogNode} of this server on the platform. It submits a task for each secondary to the
@@ -98,7 +98,7 @@ public class ReplicationBean {
                         new ReplicatedLogNode.Threads(this::replicate, threads, threads, threads.answers()),
                         threads,
                         Clock.SYSTEM,
-                        RandomGenerator.getDefault(),
+                        new Random(), // thread-safe, unlike the default generator
                         UUID::randomUUID,
                         MAX_GATHER_NS,
                         KEYS_MS,

@@ -66,6 +66,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("log", List.of());
         DEPENDENCIES.put("tracing", List.of());
         DEPENDENCIES.put("runtime", List.of("log"));
+        DEPENDENCIES.put("access", List.of("runtime", "log"));
         DEPENDENCIES.put("reading", List.of("runtime", "log"));
         DEPENDENCIES.put("streams", List.of("reading", "runtime", "log"));
         DEPENDENCIES.put("protocol", List.of("runtime", "log", "tracing"));
@@ -98,6 +99,7 @@ class ArchitectureTest {
                 "api",
                 List.of(
                         NODE,
+                        "access",
                         "http",
                         "backup",
                         "election",
@@ -113,7 +115,17 @@ class ArchitectureTest {
                         "tracing"));
         DEPENDENCIES.put(
                 "lifecycle",
-                List.of(NODE, "api", "http", "election", "primary", "heartbeat", "protocol", "runtime", "log"));
+                List.of(
+                        NODE,
+                        "api",
+                        "access",
+                        "http",
+                        "election",
+                        "primary",
+                        "heartbeat",
+                        "protocol",
+                        "runtime",
+                        "log"));
         DEPENDENCIES.put("health", List.of("election", "runtime"));
         DEPENDENCIES.put(
                 "metrics",

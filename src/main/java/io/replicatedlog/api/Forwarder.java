@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
 
 /**
@@ -82,10 +83,11 @@ public class Forwarder {
      * Sends a request. Cancelling the answer cancels the request.
      *
      * @param path with the query
+     * @param timeoutMs after this time the answer fails with a {@link TimeoutException}
      * @throws IllegalArgumentException if a header value is invalid
      */
     public CompletableFuture<Answer> send(
-            URI node, String method, String path, Map<String, List<String>> headers, byte[] body) {
+            URI node, String method, String path, Map<String, List<String>> headers, byte[] body, long timeoutMs) {
         HttpRequest.Builder request = HttpRequest.newBuilder(node.resolve(path))
                 .header(FORWARDED, config.url().toString())
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
@@ -93,7 +95,12 @@ public class Forwarder {
         CompletableFuture<HttpResponse<byte[]>> sent =
                 client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
         CompletableFuture<Answer> answer = sent.thenApply(Forwarder::answer);
-        answer.whenComplete((done, failure) -> sent.cancel(true));
+        Runnable cancelTimeout =
+                threads.answers().after(timeoutMs, () -> answer.completeExceptionally(new TimeoutException()));
+        answer.whenComplete((done, failure) -> {
+            cancelTimeout.run();
+            sent.cancel(true);
+        });
         return answer;
     }
 
@@ -109,8 +116,9 @@ public class Forwarder {
      * The response to the client: the answer, or a problem if the request has failed.
      *
      * @param primary names the other node in a sentence
+     * @param advice for a client whose request may or may not have taken effect
      */
-    public static Response response(String primary, Answer answer, Throwable failure) {
+    public static Response response(String primary, String advice, Answer answer, Throwable failure) {
         if (failure == null) {
             Response.ResponseBuilder response = Response.status(answer.status()).entity(new ShortBody(answer.body()));
             answer.headers().forEach(response::header);
@@ -120,9 +128,6 @@ public class Forwarder {
         LOG.log(FINE, cause, () -> primary + " did not answer a forwarded request");
         return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
                 ? Problem.response(ProblemType.PRIMARY_UNKNOWN, primary + " cannot be reached; try again in a moment")
-                : Problem.response(
-                        ProblemType.OUTCOME_UNKNOWN,
-                        primary + " did not answer; send the append again if it has an"
-                                + " Idempotency-Key, otherwise read the log to see whether it is there");
+                : Problem.response(ProblemType.OUTCOME_UNKNOWN, primary + " did not answer; " + advice);
     }
 }

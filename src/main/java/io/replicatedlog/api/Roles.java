@@ -1,7 +1,7 @@
 package io.replicatedlog.api;
 
 /**
- * The roles of clients, which {@link TokenClaims} finds in their token. Checked only with {@code CLIENT_AUTHENTICATION=jwt}; otherwise
+ * The roles of clients, which {@link ClientAccess} finds in their token. Checked only with {@code CLIENT_AUTHENTICATION=jwt}; otherwise
  * every client may send every request.
  */
 public final class Roles {

@@ -47,6 +47,12 @@ public final class BodyReader {
     /** The size up to which the heap for parsing is not counted. */
     private static final int SMALL_BYTES = 256 * 1024;
 
+    /**
+     * The size up to which a body needs neither a parser nor a part of the limit, so that large bodies cannot lock small
+     * ones out. The limit of threads bounds their heap.
+     */
+    private static final int TINY_BYTES = 16 * 1024;
+
     private final int maxBytes;
     private final int heapBytes;
     private final Semaphore heap;
@@ -149,7 +155,11 @@ public final class BodyReader {
             if (filled == buffer.length) {
                 full.add(buffer);
                 int next = Math.min(Math.max(FIRST_BYTES, length), MAX_BUFFER_BYTES);
-                buffer = new byte[hold(Math.min(next, limitBytes + 1 - length), 0, held)];
+                next = Math.min(next, limitBytes + 1 - length);
+                if (length + next > TINY_BYTES) {
+                    hold(length + next - held[0], 0, held);
+                }
+                buffer = new byte[next];
                 filled = 0;
             }
             int more = body.read(buffer, filled, buffer.length - filled);
@@ -166,13 +176,12 @@ public final class BodyReader {
         }
     }
 
-    private int hold(int bytes, int waitMs, int[] held) {
+    private void hold(int bytes, int waitMs, int[] held) {
         if (!acquire(bytes, waitMs)) {
             throw new BadRequestProblem(
                     ProblemType.OVERLOADED, "This node has no free memory for request bodies; retry later");
         }
         held[0] += bytes;
-        return bytes;
     }
 
     private boolean acquire(int bytes, int waitMs) {
@@ -223,6 +232,9 @@ public final class BodyReader {
     }
 
     private <T> T parse(byte[] body, Cost cost, Function<byte[], T> parse) {
+        if (body.length <= TINY_BYTES) {
+            return parse.apply(body); // does not wait for the parsers of large bodies
+        }
         parsers.acquireUninterruptibly();
         int[] held = {0};
         try {

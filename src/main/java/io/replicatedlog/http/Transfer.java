@@ -8,10 +8,8 @@ import jakarta.servlet.ServletRequestWrapper;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
 import java.net.Socket;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 
 /**
  * The transfer of an answer whose length is not known in advance. After the status has been sent, only a broken connection can report a
@@ -22,7 +20,6 @@ import java.util.stream.Stream;
  *
  * <table>
  *   <caption>How a client sees the failure, with and without TLS</caption>
- *   <tr><td>HTTP/2<td>the stream is reset; other streams of the connection continue
  *   <tr><td>HTTP/1.1<td>the connection closes before the last chunk
  *   <tr><td>HTTP/1.0<td>the connection is reset, because a close is the regular end of an answer
  * </table>
@@ -43,7 +40,12 @@ public final class Transfer {
 
     /** The transfer of the answer to a suspended request. Must be called on the request's own thread. */
     public static Transfer of(HttpServletRequest suspended) {
-        ServletRequest request = suspended.getAsyncContext().getRequest();
+        return unwrapped(suspended.getAsyncContext().getRequest());
+    }
+
+    /** @param wrapped not a proxy */
+    static Transfer unwrapped(ServletRequest wrapped) {
+        ServletRequest request = wrapped;
         while (request instanceof ServletRequestWrapper wrapper) {
             request = wrapper.getRequest();
         }
@@ -62,15 +64,12 @@ public final class Transfer {
 
     /** Ends the transfer so that the client sees a failure. The caller must still complete the request. */
     public void abort() {
-        attempt(() -> {
-            if (protocol.startsWith("HTTP/2")) {
-                Object connection = call(call(request, "getIRequest"), "getHttpInboundConnection");
-                Object stream = call(connection, "getHttpInboundLink");
-                call(stream, "close", call(connection, "getVC"), new IOException("The answer is incomplete"));
-            } else {
-                socket().close();
-            }
-        });
+        attempt(() -> socket().close());
+    }
+
+    /** Ends a read of the request's body that waits for the client. Unlike the other methods, any thread may call it. */
+    void endInput() {
+        attempt(() -> socket().shutdownInput());
     }
 
     private void resetOnClose(boolean resets) {
@@ -83,16 +82,11 @@ public final class Transfer {
         return (Socket) call(call(request, "getIRequest"), "getRequestSocket");
     }
 
-    private static Object call(Object target, String name, Object... arguments)
-            throws ReflectiveOperationException, IOException {
+    private static Object call(Object target, String name) throws ReflectiveOperationException, IOException {
         if (target == null) {
             throw new IOException("The platform has released the connection");
         }
-        Method method = Stream.of(target.getClass().getMethods())
-                .filter(one -> one.getName().equals(name) && one.getParameterCount() == arguments.length)
-                .findFirst()
-                .orElseThrow(() -> new NoSuchMethodException(target.getClass().getName() + "." + name));
-        return method.invoke(target, arguments);
+        return target.getClass().getMethod(name).invoke(target);
     }
 
     private interface Step {

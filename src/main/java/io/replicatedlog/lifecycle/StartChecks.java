@@ -1,5 +1,6 @@
 package io.replicatedlog.lifecycle;
 
+import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.runtime.AccessFiles;
 import io.replicatedlog.runtime.ConfigurationException;
@@ -24,7 +25,7 @@ public final class StartChecks {
         AccessFiles.checkVariables(settings);
         NodeConfig config = reader.get();
         if (config.access().clientAuthentication()) {
-            AccessFiles.checkTokenKey(settings);
+            TokenSettings.check(settings);
         }
         if (config.access().tls()) {
             new TlsStores(settings).check();

@@ -4,7 +4,7 @@ import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** Creates JDK HTTP clients for asynchronous calls to other nodes. */
+/** Creates JDK HTTP clients for asynchronous calls to other nodes and to the issuer of tokens. */
 public final class HttpClients {
 
     private HttpClients() {}
@@ -21,5 +21,19 @@ public final class HttpClients {
                 .connectTimeout(Duration.ofMillis(connectTimeoutMs))
                 .executor(executor);
         return (tls ? builder.sslContext(ServerTls.context()) : builder).build();
+    }
+
+    /**
+     * Creates a client for the issuer of tokens. It trusts the authorities that Java knows.
+     *
+     * @param tls whether to trust the authorities of the server's configuration too
+     */
+    public static HttpClient ofIssuer(boolean tls, Executor executor) {
+        HttpClient.Builder builder = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(Duration.ofSeconds(5))
+                .followRedirects(HttpClient.Redirect.NORMAL)
+                .executor(executor);
+        return (tls ? builder.sslContext(ServerTls.forIssuer()) : builder).build();
     }
 }

@@ -13,7 +13,12 @@ final class ServerTls {
 
     /** Creates a context for clients that are kept: each new connection uses the current key store and trust store. */
     static SSLContext context() {
-        return RenewableTls.context(ServerTls::current);
+        return RenewableTls.context(() -> current(null));
+    }
+
+    /** As {@link #context}, but the authorities that Java knows are trusted too. */
+    static SSLContext forIssuer() {
+        return RenewableTls.context(() -> current("issuerSSLConfig"));
     }
 
     /** Decodes a password that Open Liberty's {@code securityUtility} has encoded, as in <code>{xor}…</code>. */
@@ -37,8 +42,10 @@ final class ServerTls {
      * The current context of the server's configuration. {@code SSLContext.getDefault()} would trust the authorities of
      * the JDK instead. This API of Open Liberty is in no repository, and exists only with its feature Transport
      * Security: hence the reflection. It caches the context until one of the stores changes.
+     *
+     * @param id of an element {@code ssl}; {@code null} for the default
      */
-    private static SSLContext current() {
+    private static SSLContext current(String id) {
         try {
             Class<?> helper = Class.forName(PLATFORM + "JSSEHelper");
             return (SSLContext) helper.getMethod(
@@ -46,7 +53,7 @@ final class ServerTls {
                             String.class,
                             Map.class,
                             Class.forName(PLATFORM + "SSLConfigChangeListener"))
-                    .invoke(helper.getMethod("getInstance").invoke(null), null, null, null);
+                    .invoke(helper.getMethod("getInstance").invoke(null), id, null, null);
         } catch (ClassNotFoundException
                 | NoSuchMethodException
                 | IllegalAccessException

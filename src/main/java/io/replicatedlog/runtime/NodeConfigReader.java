@@ -353,7 +353,7 @@ public final class NodeConfigReader {
     }
 
     private boolean tls() {
-        // Client authentication also provides that type; {@code replicatedlog.tls} is set where the port is opened.
+        // Other features also provide that type; {@code replicatedlog.tls} is set where the port is opened.
         boolean isOn = value("replicatedlog.tls").isPresent() && runtime.test("com.ibm.websphere.ssl.JSSEHelper");
         return asWanted("TLS", "on", isOn);
     }
@@ -363,7 +363,11 @@ public final class NodeConfigReader {
     }
 
     private boolean clientAuthentication() {
-        return asWanted("CLIENT_AUTHENTICATION", "jwt", runtime.test("org.eclipse.microprofile.jwt.JsonWebToken"));
+        String wanted = value("CLIENT_AUTHENTICATION").orElse("off").strip();
+        if (!wanted.equals("off") && !wanted.equals("jwt")) {
+            throw new ConfigurationException("CLIENT_AUTHENTICATION", wanted, "off or jwt");
+        }
+        return wanted.equals("jwt");
     }
 
     /**

@@ -11,6 +11,8 @@ import jakarta.annotation.Resource;
 import jakarta.enterprise.concurrent.ManagedExecutorService;
 import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -26,18 +28,18 @@ import java.util.logging.Logger;
  * Owns all threads of a node; {@code docs/architecture.md} lists them. As an executor and scheduler it uses the server's
  * threads. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
  * callers need no handling for that. A scheduled task that throws is logged; a repeated task runs again at its next
- * time. Thread-safe.
+ * time. Each pool, the server's too, grows while its threads are blocked: {@link ElasticPool}. Thread-safe.
  */
 @ApplicationScoped
 public class NodeThreads implements Executor, Scheduler {
 
     private static final Logger LOG = Logger.getLogger(NodeThreads.class.getName());
 
-    /** Enough threads that a few clients with blocked sockets do not delay the others. */
-    private static final int ANSWERING = 16;
+    /** Enough threads that a few blocked ones cause no delay. {@code server.xml} starts the server with as many. */
+    private static final int FEW = 16;
 
-    /** The limit for slow senders, and that for slow readers: each one blocks a thread. */
-    private static final int MAX_SLOW_CLIENTS = 1_000;
+    /** The limit of each pool. A slow sender or reader blocks one thread. */
+    private static final int MAX_THREADS = 2_000;
 
     private static final int IDLE_S = 10;
 
@@ -55,7 +57,8 @@ public class NodeThreads implements Executor, Scheduler {
 
     private ThreadPoolExecutor answering;
     private ThreadPoolExecutor bodies;
-    private ElasticThreads readers;
+    private ThreadPoolExecutor reading;
+    private RetryingExecutor readers;
     private RetryingExecutor threads;
     private RetryingExecutor answers;
 
@@ -71,8 +74,7 @@ public class NodeThreads implements Executor, Scheduler {
         timer.prestartCoreThread();
         replacement = Executors.newCachedThreadPool(threadFactory);
         threads = neverRefusing(executor);
-        answering =
-                new ThreadPoolExecutor(ANSWERING, ANSWERING, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        answering = new ThreadPoolExecutor(FEW, FEW, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
         answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
         try {
             answering.prestartAllCoreThreads();
@@ -80,15 +82,24 @@ public class NodeThreads implements Executor, Scheduler {
             LOG.log(FINE, "The system has no free threads; later tasks start the missing ones", e);
         }
         answers = new RetryingExecutor(answering, this::schedule);
-        bodies = new ThreadPoolExecutor(0, MAX_SLOW_CLIENTS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
-        readers = new ElasticThreads(
-                2 * Runtime.getRuntime().availableProcessors(), MAX_SLOW_CLIENTS, threadFactory, this);
+        bodies = new ThreadPoolExecutor(0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
+        int busy = 2 * Runtime.getRuntime().availableProcessors();
+        reading = new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        reading.allowCoreThreadTimeOut(true);
+        readers = new RetryingExecutor(reading, this::schedule);
+
+        List<ElasticPool> pools = new ArrayList<>();
+        pools.add(new ElasticPool("answers", () -> answering, FEW, MAX_THREADS));
+        pools.add(new ElasticPool("readers", () -> reading, busy, MAX_THREADS));
+        ServerPool.behind(executor)
+                .ifPresent(server -> pools.add(new ElasticPool("requests", server, Math.max(FEW, busy), MAX_THREADS)));
+        timer.scheduleWithFixedDelay(() -> pools.forEach(ElasticPool::look), 0, ElasticPool.LOOK_MS, MILLISECONDS);
     }
 
     @PreDestroy
     void stop() {
         bodies.shutdownNow();
-        readers.stop().forEach(answers::execute); // the remaining tasks end their streams
+        reading.shutdownNow().forEach(answers::execute); // the remaining tasks end their streams
         answering.shutdown();
         replacement.shutdown();
         stopTimer();
@@ -131,11 +142,7 @@ public class NodeThreads implements Executor, Scheduler {
      * the server waits for them when it stops.
      */
     public void writeToReader(Runnable task) {
-        try {
-            readers.execute(task);
-        } catch (RejectedExecutionException e) {
-            execute(task); // the node is stopping
-        }
+        (reading.isShutdown() ? threads : readers).execute(task);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.api.Roles;
+import io.replicatedlog.api.peer.ReplicationBlock;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.primary.PrimaryLog;
@@ -14,6 +15,7 @@ import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import jakarta.annotation.security.RolesAllowed;
@@ -39,6 +41,8 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Logger;
@@ -80,6 +84,9 @@ public class TestingResource {
     @Inject
     private ReplicationBlock block;
 
+    @Inject
+    private NodeThreads threads;
+
     /** The role of the emptied node, and the secondaries that could not be reached. */
     public record Cleaned(String role, List<URI> unreachable) {}
 
@@ -99,19 +106,28 @@ public class TestingResource {
     /** Blocks replicate calls to this node and reports it as not live, or releases the calls. */
     @POST
     @Path("/replication_block")
-    public Response block(InputStream body) throws IOException, InterruptedException {
+    public CompletionStage<Response> block(InputStream body) throws IOException {
         JsonValue enable = object(text(body)).get("enable");
         if (!JsonValue.TRUE.equals(enable) && !JsonValue.FALSE.equals(enable)) {
             throw new BadRequestException();
         }
-        boolean on = JsonValue.TRUE.equals(enable);
-        if (on) {
+        if (JsonValue.TRUE.equals(enable)) {
             liveness.fail(Liveness.Cause.TESTING, "replication is blocked by the testing API");
             block.on();
-        } else {
-            block.off(config.requestTimeoutMs());
-            liveness.recover(Liveness.Cause.TESTING);
+            return CompletableFuture.completedFuture(blocked(true));
         }
+        // The callers of the delayed calls do not wait longer for their answers.
+        return block.off()
+                .completeOnTimeout(null, config.requestTimeoutMs(), MILLISECONDS)
+                .thenApplyAsync(
+                        answered -> {
+                            liveness.recover(Liveness.Cause.TESTING);
+                            return blocked(false);
+                        },
+                        threads.answers());
+    }
+
+    private static Response blocked(boolean on) {
         LOG.info("Replication to this node is " + (on ? "blocked" : "released") + " by the testing API");
         return Response.ok(new Blocked(on), MediaType.APPLICATION_JSON_TYPE).build();
     }

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class BodyReaderTest {
 
@@ -119,6 +120,22 @@ class BodyReaderTest {
             refuses(ProblemType.TOO_SLOW, () -> reader.read(new SlowStream(MAX_BYTES, 1, 1_000), UNCHANGED));
         }
         assertThat(reader.read(new ByteArrayInputStream(largest), UNCHANGED)).hasSize(MAX_BYTES);
+    }
+
+    @Test
+    @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldReadASmallBodyWhileLargeOnesHaveAllMemoryAndParsers() throws IOException {
+        BodyReader full = new BodyReader(MAX_BYTES, MAX_BYTES, 1, 0, now::get);
+
+        byte[] small = full.read(new ByteArrayInputStream(new byte[MAX_BYTES]), large -> {
+            try {
+                return full.read(new ByteArrayInputStream(new byte[10_000]), UNCHANGED);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+
+        assertThat(small).hasSize(10_000);
     }
 
     /** A long text needs several times its size while it is parsed; one such body must not end the process. */

@@ -390,7 +390,6 @@ class NodeConfigReaderTest {
     @Test
     void shouldReadClientAuthenticationAndTheClusterSecret() {
         String secret = "a-secret-of-the-cluster";
-        types.add("org.eclipse.microprofile.jwt.JsonWebToken");
         NodeConfig config = read("CLIENT_AUTHENTICATION", "jwt", "replicatedlog.cluster-secret", secret);
 
         assertThat(config.access().clientAuthentication()).isTrue();

@@ -17,9 +17,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** An invalid value stops the node with one line that names the property, the value and what is allowed. */
 class WrongConfigurationTest {
 
-    /** A type that applications see only with client authentication. */
-    private static final String TOKENS = "org.eclipse.microprofile.jwt.JsonWebToken";
-
     private final Set<String> types = new HashSet<>();
     private final Map<String, String> values = new HashMap<>();
 
@@ -29,7 +26,7 @@ class WrongConfigurationTest {
             APP_MODE                          | LEADER PRIMARY,SECONDARY 1 | PRIMARY or SECONDARY
             HTTP_PORT                         | -1                         | a whole number from 1 to 65535
             TLS                               | on ON true                 | --clean
-            CLIENT_AUTHENTICATION             | jwt on                     | --clean
+            CLIENT_AUTHENTICATION             | JWT on true                | off or jwt
             TELEMETRY                         | on ON true                 | --clean
             replicatedlog.failover            | auto AUTOMATIC none true   | automatic or manual
             replicatedlog.roles-claim         | roles,groups               | the name of one claim
@@ -288,14 +285,6 @@ class WrongConfigurationTest {
         assertThat(failure()).hasMessageStartingWith("TELEMETRY is \"off\"");
     }
 
-    @Test
-    void shouldRefuseClientAuthenticationThatIsNotConfigured() {
-        types.add(TOKENS);
-        values.put("replicatedlog.cluster-secret", "a-secret-of-the-cluster");
-
-        assertThat(failure()).hasMessageStartingWith("CLIENT_AUTHENTICATION is \"off\"");
-    }
-
     @ParameterizedTest
     @CsvSource({"SECONDARY_URLS, http://a", "replicatedlog.advertised-url, http://a"})
     void shouldRefuseUnencryptedUrlsWithTls(String property, String value) {
@@ -311,7 +300,6 @@ class WrongConfigurationTest {
 
     @Test
     void shouldRefuseClientAuthenticationWithoutAClusterSecret() {
-        types.add(TOKENS);
         refuses("CLIENT_AUTHENTICATION", "jwt", "together with replicatedlog.cluster-secret");
     }
 

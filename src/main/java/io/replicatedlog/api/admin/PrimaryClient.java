@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -25,6 +24,11 @@ import java.util.function.Supplier;
  */
 @ApplicationScoped
 class PrimaryClient {
+
+    /** The time for the files that a command writes or deletes. */
+    private static final long MARGIN_MS = 5_000;
+
+    private static final String IF_UNANSWERED = "the command may have taken effect, and can be repeated";
 
     @Inject
     private NodeConfig config;
@@ -67,10 +71,9 @@ class PrimaryClient {
                 request,
                 () -> CompletableFuture.completedFuture(here.get()),
                 primary -> forwarder
-                        .send(primary.url(), "GET", path, request.headers(), new byte[0])
-                        .orTimeout(config.requestTimeoutMs(), TimeUnit.MILLISECONDS)
+                        .send(primary.url(), "GET", path, request.headers(), new byte[0], config.requestTimeoutMs())
                         .handle((answer, failure) -> failure == null
-                                ? Forwarder.response("The primary " + primary, answer, null)
+                                ? Forwarder.response("The primary " + primary, IF_UNANSWERED, answer, null)
                                 : Problem.response(
                                         ProblemType.PRIMARY_UNKNOWN,
                                         "The primary " + primary + " does not answer; try again in a moment")));
@@ -90,10 +93,10 @@ class PrimaryClient {
                         ProblemType.PRIMARY_UNKNOWN, "No primary is known to this node now; try again in a moment")));
     }
 
-    /** Forwards a command to the given node. */
+    /** Forwards a command to the given node. The longest command transfers the leadership and then changes the members. */
     CompletionStage<Response> sendTo(Member node, Request request, String method, String path, byte[] body) {
         return forwarder
-                .send(node.url(), method, path, request.headers(), body)
-                .handle((answer, failure) -> Forwarder.response("The primary " + node, answer, failure));
+                .send(node.url(), method, path, request.headers(), body, 4L * config.electionTimeoutMs() + MARGIN_MS)
+                .handle((answer, failure) -> Forwarder.response("The primary " + node, IF_UNANSWERED, answer, failure));
     }
 }

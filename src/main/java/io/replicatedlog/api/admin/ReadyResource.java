@@ -3,6 +3,7 @@ package io.replicatedlog.api.admin;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
+import jakarta.annotation.security.PermitAll;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
@@ -16,6 +17,7 @@ import jakarta.ws.rs.core.Response;
  */
 @Path("/v1/ready")
 @ApplicationScoped
+@PermitAll
 public class ReadyResource {
 
     @Inject

@@ -56,6 +56,12 @@ public class AppendForwarder {
     /** At most the limit of appends in one request. */
     private static final int MAX_SHARED_MESSAGES = 1_000;
 
+    /** Added to the longest wait of an append at the primary: the time to send a large body and its answer. */
+    private static final long MARGIN_MS = 10_000;
+
+    private static final String IF_UNANSWERED =
+            "send the append again if it has an Idempotency-Key, otherwise read the log to see whether it is there";
+
     @Inject
     private NodeConfig config;
 
@@ -177,7 +183,7 @@ public class AppendForwarder {
                     clients.watch(from, answer, () -> answer.cancel(true));
                     return answer;
                 })
-                .handle((done, failure) -> Forwarder.response("The primary", done, failure));
+                .handle((done, failure) -> Forwarder.response("The primary", IF_UNANSWERED, done, failure));
     }
 
     /**
@@ -212,7 +218,8 @@ public class AppendForwarder {
                     new ConnectException("no other node is the primary, or this node is stopping"));
         }
         URI primary = leader.get();
-        CompletableFuture<Answer> answer = forwarder.send(primary, "POST", path, headers, body);
+        CompletableFuture<Answer> answer = forwarder.send(
+                primary, "POST", path, headers, body, config.bounds().maxWaitMs() + MARGIN_MS);
         Set<CompletableFuture<?>> toPrimary = underWay.computeIfAbsent(primary, any -> ConcurrentHashMap.newKeySet());
         toPrimary.add(answer);
         answer.whenComplete((done, failure) -> toPrimary.remove(answer));

@@ -67,12 +67,15 @@ public class ReplicateResource {
     @Inject
     private CertificateWatch certificate;
 
+    @Inject
+    private ReplicationBlock block;
+
     @POST
     @Path("/replicate")
     @Consumes(Batch.MEDIA_TYPE)
     public CompletionStage<Response> batch(InputStream body) throws IOException {
-        return bodies.readRecords(body, ReplicateResource::batch)
-                .thenApply(batch -> acknowledge(receiver.receive(batch)))
+        return block.pass(() -> bodies.readRecords(body, ReplicateResource::batch)
+                        .thenApply(batch -> acknowledge(receiver.receive(batch))))
                 .exceptionally(ProblemMapper::answer);
     }
 
@@ -88,8 +91,9 @@ public class ReplicateResource {
     @Path("/replicate")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> entries(InputStream body) throws IOException {
-        return bodies.readCall(body, bytes -> ReplicateRequest.parse(bytes, NodeConfig.MAX_MESSAGE_BYTES))
-                .thenApply(this::entries)
+        return block.pass(() -> bodies.readCall(
+                                body, bytes -> ReplicateRequest.parse(bytes, NodeConfig.MAX_MESSAGE_BYTES))
+                        .thenApply(this::entries))
                 .exceptionally(ProblemMapper::answer);
     }
 

@@ -130,9 +130,10 @@ final class EventStream implements Runnable {
             goesOn = step.run();
         } catch (IOException | RuntimeException e) {
             LOG.log(FINE, "An event stream failed", e);
-        }
-        if (!goesOn) {
-            whenOver.run();
+        } finally {
+            if (!goesOn) {
+                whenOver.run();
+            }
         }
     }
 

@@ -58,25 +58,35 @@ class EventStreams {
         Transfer transfer = Transfer.of(suspended);
         ServletResponse response = request.getResponse();
         Runnable unsubscribe = subscriptions.subscribe();
-        request.setTimeout(0);
-        response.setContentType(
-                MediaType.SERVER_SENT_EVENTS + ";charset=utf-8"); // some clients assume Latin-1 for text
-        ((HttpServletResponse) response).setHeader("X-Accel-Buffering", "no"); // prevents nginx from buffering events
-        transfer.begin();
-        response.flushBuffer(); // sends the headers now: the platform ignores the stream's first flush
-        threads.writeToReader(new EventStream(
-                cursor,
-                asJson,
-                new EventStream.Node(node.readers()::isClosed, node.leadership()::hasPrimary),
-                Clock.SYSTEM,
-                Clock.SYSTEM.nowMs() + forMs,
-                response.getOutputStream(),
-                threads::writeToReader,
-                () -> {
-                    unsubscribe.run();
-                    transfer.abort(); // events have no last one, so every end is a failure
-                    complete(request);
-                }));
+        Runnable end = () -> {
+            unsubscribe.run();
+            transfer.abort(); // events have no last one, so every end is a failure
+            complete(request);
+        };
+        boolean isOpen = false;
+        try {
+            request.setTimeout(0);
+            response.setContentType(
+                    MediaType.SERVER_SENT_EVENTS + ";charset=utf-8"); // some clients assume Latin-1 for text
+            ((HttpServletResponse) response)
+                    .setHeader("X-Accel-Buffering", "no"); // prevents nginx from buffering events
+            transfer.begin();
+            response.flushBuffer(); // sends the headers now: the platform ignores the stream's first flush
+            threads.writeToReader(new EventStream(
+                    cursor,
+                    asJson,
+                    new EventStream.Node(node.readers()::isClosed, node.leadership()::hasPrimary),
+                    Clock.SYSTEM,
+                    Clock.SYSTEM.nowMs() + forMs,
+                    response.getOutputStream(),
+                    threads::writeToReader,
+                    end));
+            isOpen = true;
+        } finally {
+            if (!isOpen) {
+                unsubscribe.run();
+            }
+        }
     }
 
     private static void complete(AsyncContext request) {

@@ -393,9 +393,9 @@ class LonePrimaryIT {
         }
     }
 
-    /** HTTP/2 has no status for a refused stream: the node has read none of the request, and the client may safely repeat it. */
+    /** Java's client asks for HTTP/2 by default. */
     @Test
-    void shouldNotStoreMessagesOfRefusedStreams() {
+    void shouldServeAClientThatOffersHttp2() {
         HttpClient http2 =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_2).build();
         HttpRequest append = primary.request(APPEND)
@@ -405,7 +405,7 @@ class LonePrimaryIT {
         assertThat(http2.sendAsync(append, HttpResponse.BodyHandlers.discarding())
                         .join()
                         .version())
-                .isEqualTo(HttpClient.Version.HTTP_2);
+                .isEqualTo(HttpClient.Version.HTTP_1_1);
         long end = primary.end();
 
         List<CompletableFuture<Boolean>> streams = IntStream.range(0, 100)
@@ -414,7 +414,7 @@ class LonePrimaryIT {
                 .toList();
         long accepted = streams.stream().filter(CompletableFuture::join).count();
 
-        assertThat(accepted).isPositive();
+        assertThat(accepted).isEqualTo(100);
         assertThat(primary.end()).isEqualTo(end + accepted);
     }
 

@@ -86,10 +86,8 @@ class StreamedAnswersIT {
     private static final List<Protocol> OTHERS = List.of(
             new Protocol("--http1.0", false),
             new Protocol("-HConnection:close", false),
-            new Protocol("--http2", false),
             new Protocol("--http1.0", true),
-            new Protocol("--http1.1", true),
-            new Protocol("--http2", true));
+            new Protocol("--http1.1", true));
 
     private enum Reason {
         TRIM("event: trimmed"),
@@ -171,7 +169,7 @@ class StreamedAnswersIT {
                         STREAMED.stream().map(answer -> new Case(answer, USUAL)),
                         OTHERS.stream()
                                 .flatMap(other -> Stream.of(new Case(LOG_LINES, other), new Case(LOG_EVENTS, other))))
-                .forEach(one -> cases.put(one, curl(one, query(one, reason))));
+                .forEach(one -> cases.put(one, curl(one)));
         InputStream javaPage = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .build()
@@ -194,10 +192,10 @@ class StreamedAnswersIT {
                 softly.assertThat(result.status()).as("%s", one).isZero();
                 softly.assertThat(tail(result)).as("%s", one).contains("\"next\":");
             } else {
-                // curl: a partial file, a failure of HTTP/2, of the connection, or of an HTTP/2 stream
+                // curl: a partial file, or a failure of the connection
                 softly.assertThat(result.status())
                         .as("%s: %s", one, result.errors())
-                        .isIn(18, 16, 56, 92);
+                        .isIn(18, 56);
             }
         });
         softly.assertThatIOException().isThrownBy(() -> javaPage.transferTo(OutputStream.nullOutputStream()));
@@ -208,16 +206,6 @@ class StreamedAnswersIT {
             node.kill();
         }
         softly.assertAll();
-    }
-
-    /**
-     * A follower over HTTP/2 waits at the end for a stop. Curl 7.88 overlooks the reset of a stream if it reads so late that the
-     * connection has ended, too.
-     */
-    private static String query(Case one, Reason reason) {
-        boolean isFollower =
-                one.answer().equals(LOG_EVENTS) && one.protocol().option().equals("--http2");
-        return isFollower && reason == Reason.STOP ? "?from=end" : "";
     }
 
     private static void cause(Reason reason) {
@@ -249,7 +237,7 @@ class StreamedAnswersIT {
     @Test
     void shouldFinishInEveryProtocol() {
         for (Protocol protocol : OTHERS) {
-            Download.Result result = curl(new Case(LOG_LINES, protocol), "").finish();
+            Download.Result result = curl(new Case(LOG_LINES, protocol)).finish();
 
             assertThat(result.status()).as("%s: %s", protocol, result.errors()).isZero();
             assertThat(result.output().lines().count()).as("%s", protocol).isEqualTo(ENTRIES);
@@ -258,7 +246,7 @@ class StreamedAnswersIT {
 
     @Test
     void shouldFinishASlowBackupOfALogAtItsRetentionLimit(@TempDir Path directory) throws IOException {
-        Download backup = curl(new Case(BACKUP, USUAL), "").awaitBegin();
+        Download backup = curl(new Case(BACKUP, USUAL)).awaitBegin();
         fill();
         await("retention has trimmed what the backup has read")
                 .atMost(Duration.ofSeconds(20))
@@ -288,7 +276,7 @@ class StreamedAnswersIT {
         }
     }
 
-    private Download curl(Case one, String query) {
+    private Download curl(Case one) {
         return started(Download.curl(List.of(
                 "-f",
                 one.protocol().option().equals("--http1.0")
@@ -299,8 +287,7 @@ class StreamedAnswersIT {
                 stores.directory().resolve("authority.pem").toString(),
                 "-HAccept:" + one.answer().type(),
                 (one.protocol().isTls() ? "https://127.0.0.1:" + TLS_PORT : node.url())
-                        + one.answer().path().replace("{name}", "s")
-                        + query)));
+                        + one.answer().path().replace("{name}", "s"))));
     }
 
     private Download started(Download download) {

@@ -3,6 +3,7 @@ package io.replicatedlog.system.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.jwk.JWK;
 import io.replicatedlog.log.DirectoryDisk;
 import java.io.File;
 import java.io.IOException;
@@ -157,7 +158,13 @@ class FileAndPortSettingsTest {
                 "-cp",
                 Path.of("target/classes").toAbsolutePath()
                         + File.pathSeparator
-                        + Path.of("target/test-classes").toAbsolutePath(),
+                        + Path.of("target/test-classes").toAbsolutePath()
+                        + File.pathSeparator
+                        + JWK.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .getPath(),
                 CheckedStart.class.getName()));
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);

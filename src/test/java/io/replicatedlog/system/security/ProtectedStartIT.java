@@ -51,7 +51,7 @@ class ProtectedStartIT {
     @BeforeAll
     static void prepare() throws Exception {
         files = new ProtectedFiles(directory);
-        issuer = new PublicIssuer(files.tokens, directory.resolve("issuer"));
+        issuer = new PublicIssuer(files.tokens, new KeyStores(directory.resolve("issuer")));
     }
 
     @AfterAll
@@ -138,9 +138,7 @@ class ProtectedStartIT {
             assertThat(revealing(lines, List.of(KeyStores.PASSWORD, password, URL_PASSWORD)))
                     .isEmpty();
             assertThat(revealing(lines, valid)).isEmpty();
-            assertThat(revealing(lines, refused))
-                    .as("only the server's own diagnostic files quote a refused token, as docs/security.md says")
-                    .allMatch(line -> line.matches("(trace|ffdc_.*?|exception_summary_.*?)\\.log: .*"));
+            assertThat(revealing(lines, refused)).isEmpty();
         }
     }
 

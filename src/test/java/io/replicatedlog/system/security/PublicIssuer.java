@@ -14,17 +14,21 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.concurrent.Semaphore;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 
-/** Serves the key of tokens on loopback, with a certificate of an authority that is in no node's trust store. */
+/** Serves the key of tokens on loopback, with a certificate of the given authority. */
 final class PublicIssuer implements AutoCloseable {
 
     private final KeyStores stores;
     private final HttpsServer server;
 
-    PublicIssuer(Tokens tokens, Path directory) throws IOException, GeneralSecurityException {
-        stores = new KeyStores(directory);
+    /** Has no permit while the issuer is silent. */
+    private final Semaphore answering = new Semaphore(1);
+
+    PublicIssuer(Tokens tokens, KeyStores stores) throws IOException, GeneralSecurityException {
+        this.stores = stores;
         char[] password = KeyStores.PASSWORD.toCharArray();
         KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         keys.init(KeyStore.getInstance(stores.node("issuer", "dns:localhost").toFile(), password), password);
@@ -33,12 +37,20 @@ final class PublicIssuer implements AutoCloseable {
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context));
         server.createContext("/keys", exchange -> {
+            answering.acquireUninterruptibly();
+            answering.release();
             try (exchange) {
                 exchange.sendResponseHeaders(200, 0);
                 exchange.getResponseBody().write(tokens.keySet().getBytes(UTF_8));
             }
         });
         server.start();
+    }
+
+    /** Accepts connections and answers none, until the result is closed. */
+    AutoCloseable silence() {
+        answering.acquireUninterruptibly();
+        return answering::release;
     }
 
     String url() {

@@ -1,12 +1,11 @@
-package io.replicatedlog.api;
+package io.replicatedlog.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.util.JSONObjectUtils;
+import io.replicatedlog.api.Roles;
 import io.replicatedlog.runtime.RoleSettings;
-import jakarta.json.Json;
-import jakarta.json.JsonObject;
-import jakarta.json.JsonReader;
-import java.io.StringReader;
+import java.text.ParseException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,7 +22,7 @@ class TokenClaimsTest {
             {"upn":"","sub":"s"}                           | s
             {"upn":7}                                      |
             """)
-    void shouldFallBackForTheName(String token, String name) {
+    void shouldFallBackForTheName(String token, String name) throws ParseException {
         assertThat(claims(token, null).name()).isEqualTo(Optional.ofNullable(name));
     }
 
@@ -45,16 +44,14 @@ class TokenClaimsTest {
             {"sub":"orders-2"}                        |                     | false
             {"sub":"x","preferred_username":"orders"} |                     | false
             """)
-    void shouldFindRolesOnlyWhereTheSettingsSay(String token, String claim, boolean mayAppend) {
-        assertThat(claims(token, claim).hasRole(Roles.WRITER)).isEqualTo(mayAppend);
-        assertThat(claims(token, claim).hasRole(Roles.ADMIN)).isFalse();
+    void shouldFindRolesOnlyWhereTheSettingsSay(String token, String claim, boolean mayAppend) throws ParseException {
+        assertThat(claims(token, claim).roles().contains(Roles.WRITER)).isEqualTo(mayAppend);
+        assertThat(claims(token, claim).roles()).doesNotContain(Roles.ADMIN);
     }
 
-    private static TokenClaims claims(String token, String claim) {
-        try (JsonReader reader = Json.createReader(new StringReader(token))) {
-            JsonObject claims = reader.readObject();
-            return new TokenClaims(
-                    claims::get, new RoleSettings(Optional.ofNullable(claim), Map.of("orders", Set.of(Roles.WRITER))));
-        }
+    private static TokenClaims claims(String token, String claim) throws ParseException {
+        return new TokenClaims(
+                JSONObjectUtils.parse(token)::get,
+                new RoleSettings(Optional.ofNullable(claim), Map.of("orders", Set.of(Roles.WRITER))));
     }
 }

@@ -1,7 +1,8 @@
-package io.replicatedlog.api;
+package io.replicatedlog.access;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.replicatedlog.runtime.RoleSettings;
-import jakarta.json.JsonString;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -12,9 +13,12 @@ import java.util.stream.Stream;
 /**
  * The name and the roles of a client, from the claims of its verified token.
  *
- * @param claims returns a claim by its name, as Java or JSON value; {@code null} if the token lacks it
+ * @param claims returns a claim by its name; {@code null} if the token lacks it
  */
 record TokenClaims(Function<String, Object> claims, RoleSettings settings) {
+
+    /** The beginning of every role. Other groups take no memory. */
+    private static final String ROLE = "log-";
 
     /** The first of the claims that MicroProfile JWT takes for the name; empty if the token has none. */
     Optional<String> name() {
@@ -24,15 +28,20 @@ record TokenClaims(Function<String, Object> claims, RoleSettings settings) {
     }
 
     /** A group may have a slash in front, as Keycloak writes the path of a group at the top. */
-    boolean hasRole(String role) {
-        return Stream.concat(Stream.of("groups"), settings.claim().stream())
-                        .flatMap(path -> at(path, claims))
-                        .anyMatch(named -> named.equals(role) || named.equals("/" + role))
-                || text(claims.apply("sub"))
-                        .filter(subject -> settings.bySubject()
-                                .getOrDefault(subject, Set.of())
-                                .contains(role))
-                        .isPresent();
+    Set<String> roles() {
+        Stream<String> named = Stream.concat(Stream.of("groups"), settings.claim().stream())
+                .flatMap(this::texts)
+                .map(role -> role.startsWith("/") ? role.substring(1) : role);
+        Stream<String> granted = text(claims.apply("sub")).stream()
+                .flatMap(subject -> settings.bySubject().getOrDefault(subject, Set.of()).stream());
+        return Stream.concat(named, granted)
+                .filter(role -> role.startsWith(ROLE))
+                .collect(toUnmodifiableSet());
+    }
+
+    /** The value of a claim that is one text or a list. */
+    Stream<String> texts(String path) {
+        return at(path, claims);
     }
 
     /** The texts at a path. A dot can also be a part of a name, as in a URL. */
@@ -51,7 +60,6 @@ record TokenClaims(Function<String, Object> claims, RoleSettings settings) {
     }
 
     private static Optional<String> text(Object value) {
-        Object plain = value instanceof JsonString json ? json.getString() : value;
-        return plain instanceof String text && !text.isEmpty() ? Optional.of(text) : Optional.empty();
+        return value instanceof String text && !text.isEmpty() ? Optional.of(text) : Optional.empty();
     }
 }

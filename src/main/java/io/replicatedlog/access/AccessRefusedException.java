@@ -1,0 +1,35 @@
+package io.replicatedlog.access;
+
+import java.util.Locale;
+
+/** The refusal of a request because of its token. The message is for the client, and quotes nothing from the token. */
+public final class AccessRefusedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    /** The kinds of refusals, as the metric counts them. */
+    public enum Reason {
+        MISSING_TOKEN,
+        EXPIRED_TOKEN,
+        INVALID_TOKEN,
+        MISSING_ROLE,
+
+        /** The token may be valid: the client should send the request again. */
+        KEYS_UNAVAILABLE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    private final Reason reason;
+
+    public AccessRefusedException(Reason reason, String message) {
+        super(message, null, false, false);
+        this.reason = reason;
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+}

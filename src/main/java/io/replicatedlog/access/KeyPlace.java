@@ -1,0 +1,116 @@
+package io.replicatedlog.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.runtime.AccessFiles;
+import io.replicatedlog.runtime.ConfigurationException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A file or URL with keys. Immutable.
+ *
+ * @param setting the name of the setting, for refusals
+ */
+record KeyPlace(String setting, String location) {
+
+    static final int TIMEOUT_S = 5;
+
+    private static final int MAX_BYTES = 1024 * 1024;
+
+    private static final String ALLOWED = "a file or URL with the issuer's key";
+
+    boolean isUrl() {
+        return location.matches("(?i)https?://.*");
+    }
+
+    /** Makes keys from a text. */
+    @FunctionalInterface
+    interface Parser {
+        KeySet parse(String text) throws IOException;
+    }
+
+    /** @throws ConfigurationException unless the file has keys */
+    KeySet readFile(Parser parser) {
+        Path file = file();
+        try {
+            return parser.parse(text(file));
+        } catch (IOException e) {
+            throw AccessFiles.unusable(setting, file, ALLOWED, file, e);
+        }
+    }
+
+    /** @throws ConfigurationException if the URL is malformed */
+    HttpRequest request() {
+        try {
+            return HttpRequest.newBuilder(URI.create(location))
+                    .header("Accept", "application/json, */*")
+                    .build();
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(setting, location, ALLOWED);
+        }
+    }
+
+    /** Reads the file. */
+    CompletionStage<String> read() {
+        try {
+            return CompletableFuture.completedFuture(text(file()));
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Fetches the URL, within {@value #TIMEOUT_S} s for the whole answer. */
+    CompletionStage<String> fetch(HttpClient client) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        CompletableFuture<String> text = new CompletableFuture<>();
+        CompletableFuture<HttpResponse<Void>> sent =
+                client.sendAsync(request(), HttpResponse.BodyHandlers.ofByteArrayConsumer(part -> {
+                    if (body.size() > MAX_BYTES) {
+                        text.completeExceptionally(new IOException("the answer has more than 1 MiB"));
+                    } else {
+                        part.ifPresent(body::writeBytes);
+                    }
+                }));
+        sent.whenComplete((answer, failure) -> {
+            if (failure != null) {
+                text.completeExceptionally(failure);
+            } else if (answer.statusCode() == 200) {
+                text.complete(body.toString(UTF_8));
+            } else {
+                text.completeExceptionally(new IOException("status " + answer.statusCode()));
+            }
+        });
+        return text.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).whenComplete((done, failure) -> sent.cancel(true));
+    }
+
+    private Path file() {
+        try {
+            return Path.of(location.startsWith("file:") ? URI.create(location).getSchemeSpecificPart() : location);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigurationException(setting, location, ALLOWED);
+        }
+    }
+
+    private static String text(Path file) throws IOException {
+        try (InputStream bytes = Files.newInputStream(file)) {
+            return new String(bytes.readNBytes(MAX_BYTES), UTF_8);
+        }
+    }
+
+    /** Without the password and the query of a URL. */
+    @Override
+    public String toString() {
+        return isUrl() ? location.replaceFirst("//[^/]*@", "//").replaceFirst("\\?.*", "") : location;
+    }
+}

@@ -1,0 +1,185 @@
+package io.replicatedlog.access;
+
+import static io.replicatedlog.access.AccessRefusedException.Reason.EXPIRED_TOKEN;
+import static io.replicatedlog.access.AccessRefusedException.Reason.INVALID_TOKEN;
+import static io.replicatedlog.access.AccessRefusedException.Reason.KEYS_UNAVAILABLE;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.crypto.RSADecrypter;
+import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.RoleSettings;
+import io.replicatedlog.runtime.Scheduler;
+import java.net.http.HttpClient;
+import java.security.Key;
+import java.security.PrivateKey;
+import java.text.ParseException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** Decides whether a token is valid, and whose it is. Never waits. Thread-safe. */
+public final class TokenCheck {
+
+    /** Checking a signature takes about as long as an append, so valid tokens are remembered. Each has at most 16 KiB. */
+    private static final int MAX_REMEMBERED = 1_000;
+
+    private final TokenSettings settings;
+    private final RoleSettings roles;
+    private final IssuerKeys keys;
+    private final Clock clock;
+    private final Map<String, Verified> remembered = new ConcurrentHashMap<>();
+
+    /** A token that is valid between two times, as long as the issuer's keys are the same. */
+    private record Verified(Caller caller, long fromMs, long untilMs, KeySet by) {}
+
+    /**
+     * Begins to fetch the issuer's keys.
+     *
+     * @param clients creates the client for the issuer, if its keys are at a URL
+     */
+    public TokenCheck(
+            TokenSettings settings,
+            RoleSettings roles,
+            Supplier<HttpClient> clients,
+            Scheduler scheduler,
+            Clock clock) {
+        this(settings, roles, settings.followKeys(clients, scheduler, clock), clock);
+    }
+
+    TokenCheck(TokenSettings settings, RoleSettings roles, IssuerKeys keys, Clock clock) {
+        this.settings = settings;
+        this.roles = roles;
+        this.keys = keys;
+        this.clock = clock;
+    }
+
+    public Caller check(String token) throws AccessRefusedException {
+        Verified verified = remembered.get(token);
+        if (verified == null || verified.by() != keys.present().orElseThrow()) {
+            verified = verify(token);
+            if (remembered.size() >= MAX_REMEMBERED) {
+                remembered.clear();
+            }
+            remembered.put(token, verified);
+        }
+        long nowMs = clock.wallClockMs();
+        if (nowMs - settings.skewMs >= verified.untilMs()) {
+            throw new AccessRefusedException(
+                    EXPIRED_TOKEN, "The token expired at " + Instant.ofEpochMilli(verified.untilMs()));
+        }
+        if (nowMs + settings.skewMs < verified.fromMs()) {
+            throw invalid("The token is not valid before " + Instant.ofEpochMilli(verified.fromMs()));
+        }
+        return verified.caller();
+    }
+
+    /** The checks that need no key come first, so that a token which can never pass gets 401 while the issuer is down. */
+    private Verified verify(String token) throws AccessRefusedException {
+        JWSObject signed = parse(token);
+        Map<String, Object> json = signed.getPayload().toJSONObject();
+        if (json == null) {
+            throw invalid("The claims of the token are not a JSON object");
+        }
+        TokenClaims claims = new TokenClaims(json::get, roles);
+        if (!settings.algorithms.contains(signed.getHeader().getAlgorithm())) {
+            throw invalid("The algorithm of the token's signature is not accepted");
+        }
+        if (!(json.get("iss") instanceof String issuer
+                && (settings.issuers.contains(issuer) || settings.issuers.contains("ALL_ISSUERS")))) {
+            throw invalid("The token's iss differs from MP_JWT_VERIFY_ISSUER");
+        }
+        if (!settings.audiences.isEmpty() && claims.texts("aud").noneMatch(settings.audiences::contains)) {
+            throw invalid("The token's aud is not among MP_JWT_VERIFY_AUDIENCES");
+        }
+        String name = claims.name()
+                .orElseThrow(() -> invalid("The token has no name: it needs upn, preferred_username or sub"));
+        long untilMs = timeMs(json, "exp");
+        if (settings.maxAgeMs > 0) {
+            untilMs = Math.min(untilMs, timeMs(json, "iat") + settings.maxAgeMs);
+        }
+        long fromMs = json.get("nbf") == null ? 0 : timeMs(json, "nbf");
+        return new Verified(new Caller(name, claims.roles(), untilMs), fromMs, untilMs, checkSignature(signed));
+    }
+
+    /** @return the keys of which one has signed the token */
+    private KeySet checkSignature(JWSObject signed) throws AccessRefusedException {
+        KeySet present = keys.present()
+                .orElseThrow(() -> new AccessRefusedException(
+                        KEYS_UNAVAILABLE, "This node has not received the issuer's keys yet; try again in a moment"));
+        Optional<String> id = Optional.ofNullable(signed.getHeader().getKeyID());
+        List<Key> fitting = present.fitting(id);
+        if (fitting.stream().anyMatch(key -> isSigned(signed, key))) {
+            return present;
+        }
+        if (fitting.isEmpty() && settings.hasKeysAtUrl()) {
+            // A fetch can end between the two looks at the keys.
+            if (!keys.isCertainlyUnknown(id.orElse("")) || keys.present().orElseThrow() != present) {
+                throw new AccessRefusedException(
+                        KEYS_UNAVAILABLE, "This node is asking the issuer for the token's key; try again in a moment");
+            }
+        } else {
+            keys.fetchSoon();
+        }
+        throw invalid(
+                fitting.isEmpty()
+                        ? "The issuer has no key with the token's kid"
+                        : "The token's signature does not match the issuer's key");
+    }
+
+    private static boolean isSigned(JWSObject signed, Key key) {
+        try {
+            return signed.verify(new DefaultJWSVerifierFactory().createJWSVerifier(signed.getHeader(), key));
+        } catch (JOSEException e) {
+            return false; // the key is of another kind
+        }
+    }
+
+    private JWSObject parse(String token) throws AccessRefusedException {
+        try {
+            return JWSObject.parse(settings.decryption.isPresent() ? decrypt(JWEObject.parse(token)) : token);
+        } catch (ParseException | RuntimeException e) {
+            throw invalid(
+                    "The token is not a signed " + (settings.decryption.isPresent() ? "and encrypted " : "") + "JWT");
+        }
+    }
+
+    private String decrypt(JWEObject encrypted) throws AccessRefusedException {
+        Optional<String> id = Optional.ofNullable(encrypted.getHeader().getKeyID());
+        for (Key key : settings.decryption.orElseThrow().fitting(id)) {
+            if (decrypts(encrypted, key)) {
+                return encrypted.getPayload().toString();
+            }
+        }
+        throw invalid("The token is not encrypted for the key in MP_JWT_DECRYPT_KEY_LOCATION");
+    }
+
+    private static boolean decrypts(JWEObject encrypted, Key key) {
+        try {
+            if (!encrypted.getHeader().getAlgorithm().getName().startsWith("RSA-OAEP")) {
+                return false;
+            }
+            encrypted.decrypt(new RSADecrypter((PrivateKey) key));
+            return true;
+        } catch (JOSEException e) {
+            return false;
+        }
+    }
+
+    /** Times beyond the year 9999 count as that year. */
+    private static long timeMs(Map<String, Object> claims, String name) throws AccessRefusedException {
+        if (claims.get(name) instanceof Number seconds) {
+            return 1_000 * Math.max(0, Math.min(seconds.longValue(), 253_402_300_799L));
+        }
+        throw invalid("The token has no " + name + " in seconds since 1970");
+    }
+
+    private static AccessRefusedException invalid(String why) {
+        return new AccessRefusedException(INVALID_TOKEN, why);
+    }
+}

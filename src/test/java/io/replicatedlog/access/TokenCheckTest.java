@@ -1,0 +1,377 @@
+package io.replicatedlog.access;
+
+import static io.replicatedlog.access.AccessRefusedException.Reason.EXPIRED_TOKEN;
+import static io.replicatedlog.access.AccessRefusedException.Reason.INVALID_TOKEN;
+import static io.replicatedlog.access.AccessRefusedException.Reason.KEYS_UNAVAILABLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.nimbusds.jose.EncryptionMethod;
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWEAlgorithm;
+import com.nimbusds.jose.JWEHeader;
+import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.JWSSigner;
+import com.nimbusds.jose.Payload;
+import com.nimbusds.jose.crypto.ECDSASigner;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jose.crypto.RSAEncrypter;
+import com.nimbusds.jose.crypto.RSASSASigner;
+import com.nimbusds.jose.jwk.Curve;
+import com.nimbusds.jose.jwk.ECKey;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.RSAKey;
+import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
+import com.nimbusds.jose.jwk.gen.RSAKeyGenerator;
+import com.nimbusds.jose.util.Base64URL;
+import io.replicatedlog.access.AccessRefusedException.Reason;
+import io.replicatedlog.runtime.ConfigurationException;
+import io.replicatedlog.runtime.LogLines;
+import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.runtime.RoleSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tokens against an issuer that rotates its keys, fails and hangs, in virtual time. The present is second 1,000,000. */
+class TokenCheckTest {
+
+    private static final String VALID = "{\"iss\":\"me\",\"sub\":\"a\",\"groups\":[\"log-writer\"],\"exp\":9000000}";
+
+    private static RSAKey first;
+    private static RSAKey second;
+
+    private final ManualTime time = new ManualTime();
+    private final Map<String, String> settings = new HashMap<>(
+            Map.of("mp.jwt.verify.issuer", "me", "mp.jwt.verify.publickey.location", "https://issuer.example/keys"));
+
+    private CompletionStage<String> answer;
+    private int fetches;
+    private TokenCheck tokens;
+
+    @BeforeAll
+    static void generate() throws JOSEException {
+        first = new RSAKeyGenerator(2048).keyID("first").generate();
+        second = new RSAKeyGenerator(2048).keyID("second").generate();
+    }
+
+    @BeforeEach
+    void setUp() {
+        time.setWallClock(1_000_000_000);
+        publish(first);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "iss":"me","sub":"a","exp":1000001                  |                               |
+            "iss":"me","sub":"a","exp":999701                   |                               |
+            "iss":"me","sub":"a","exp":1000001.5                |                               |
+            "iss":"me","sub":"a","exp":1e30                     |                               |
+            "iss":"me","sub":"a","exp":1000001,"realm":"/alpha" |                               |
+            "iss":"me","sub":"a","exp":999700                   |                               | expired at 1970-01-12T13:41:40Z
+            "iss":"me","sub":"a","exp":999999                   | clock.skew=0                  | expired
+            "iss":"me","sub":"a"                                |                               | no exp
+            "iss":"me","sub":"a","exp":"1000001"                |                               | no exp
+            "iss":"me","sub":"a","exp":2000000,"nbf":1000300    |                               |
+            "iss":"me","sub":"a","exp":2000000,"nbf":1000301    |                               | not valid before
+            "iss":"me","sub":"a","exp":2000000,"iat":999900     | token.age=60                  |
+            "iss":"me","sub":"a","exp":2000000,"iat":999000     | token.age=60                  | expired
+            "iss":"me","sub":"a","exp":2000000                  | token.age=60                  | no iat
+            "iss":"me/","sub":"a","exp":1000001                 |                               | MP_JWT_VERIFY_ISSUER
+            "sub":"a","exp":1000001                             |                               | MP_JWT_VERIFY_ISSUER
+            "iss":"you","sub":"a","exp":1000001                 | issuer=me, you                |
+            "iss":"me","exp":1000001                            |                               | no name
+            "iss":"me","sub":"a","exp":1000001,"aud":"x"        |                               |
+            "iss":"me","sub":"a","exp":1000001,"aud":"log"      | audiences=shop,log            |
+            "iss":"me","sub":"a","exp":1000001,"aud":["x","log"]| audiences=log                 |
+            "iss":"me","sub":"a","exp":1000001,"aud":["x"]      | audiences=log                 | MP_JWT_VERIFY_AUDIENCES
+            "iss":"me","sub":"a","exp":1000001                  | audiences=log                 | MP_JWT_VERIFY_AUDIENCES
+            "iss":"me","sub":"a","exp":1000001                  | publickey.algorithm=ES256     | algorithm
+            """)
+    void shouldNameWhatIsWrongWithTheClaims(String claims, String setting, String refusal) throws Exception {
+        if (setting != null) {
+            settings.put("mp.jwt.verify." + setting.split("=")[0], setting.split("=")[1]);
+        }
+        start();
+        String token = signed(first, "{" + claims + "}");
+
+        if (refusal == null) {
+            assertThat(tokens.check(token).name()).isEqualTo("a");
+        } else {
+            assertThatThrownBy(() -> tokens.check(token)).hasMessageContaining(refusal);
+            assertRefused(token, refusal.startsWith("expired") ? EXPIRED_TOKEN : INVALID_TOKEN);
+        }
+    }
+
+    @Test
+    void shouldRefuseForgedTokens() throws Exception {
+        start();
+        String[] parts = signed(first, VALID).split("\\.");
+        String admin = Base64URL.encode(VALID.replace("writer", "admin")).toString();
+        JWSHeader withOwnKey = new JWSHeader.Builder(JWSAlgorithm.RS256)
+                .jwk(second.toPublicJWK())
+                .build();
+
+        for (String forged : List.of(
+                parts[0] + "." + admin + "." + parts[2],
+                parts[0] + "." + admin + ".",
+                Base64URL.encode("{\"alg\":\"none\"}") + "." + admin + ".",
+                Base64URL.encode("null") + "." + admin + ".x",
+                signed(
+                        new JWSHeader(JWSAlgorithm.HS256),
+                        new MACSigner(first.toPublicKey().getEncoded()),
+                        VALID),
+                signed(withOwnKey, new RSASSASigner(second), VALID),
+                signed(first, "[]"),
+                "..",
+                "a.b.c.d.e")) {
+            assertRefused(forged, INVALID_TOKEN);
+        }
+    }
+
+    @Test
+    void shouldRefuseARememberedTokenOnceItExpires() throws Exception {
+        start();
+        String token = signed(first, VALID.replace("9000000", "1000010"));
+        assertThat(tokens.check(token).roles()).containsExactly("log-writer");
+
+        time.advance(310_000);
+
+        assertRefused(token, EXPIRED_TOKEN);
+    }
+
+    @Test
+    void shouldAcceptANewKeyWithinASecondAndNeverRefuseItForGood() throws Exception {
+        start();
+        publish(first, second);
+        String token = signed(second, VALID);
+
+        assertRefused(token, KEYS_UNAVAILABLE);
+        time.advance(IssuerKeys.PAUSE_MS);
+
+        assertThat(tokens.check(token).name()).isEqualTo("a");
+    }
+
+    /** The answer to the earlier fetch may have been made before the key. */
+    @Test
+    void shouldRefuseAnUnknownKeyForGoodOnlyAfterALaterFetch() throws Exception {
+        start();
+        CompletableFuture<String> slow = new CompletableFuture<>();
+        answer = slow;
+        time.advance(IssuerKeys.PERIOD_MS);
+        String token = signed(second, VALID);
+        assertRefused(token, KEYS_UNAVAILABLE);
+
+        slow.complete(new JWKSet(first).toString());
+        assertRefused(token, KEYS_UNAVAILABLE);
+        time.advance(IssuerKeys.PAUSE_MS);
+
+        assertRefused(token, INVALID_TOKEN);
+    }
+
+    @Test
+    void shouldRefuseAWithdrawnKeyWithinAMinute() throws Exception {
+        start();
+        String token = signed(first, VALID);
+        tokens.check(token);
+
+        publish();
+        time.advance(IssuerKeys.PERIOD_MS);
+
+        assertRefused(token, INVALID_TOKEN);
+    }
+
+    @Test
+    void shouldAcceptKnownKeysWhileTheIssuerHangs() throws Exception {
+        start();
+        answer = new CompletableFuture<>();
+        assertRefused(signed(second, VALID), KEYS_UNAVAILABLE);
+        time.advance(IssuerKeys.PERIOD_MS);
+
+        assertThat(tokens.check(signed(first, VALID)).name()).isEqualTo("a");
+        assertThat(fetches).isEqualTo(2);
+    }
+
+    @Test
+    void shouldAskClientsToRetryAndStayQuietForAnHourWithoutKeys() throws Exception {
+        answer = CompletableFuture.failedFuture(new IOException("status 503"));
+        String token = signed(first, VALID);
+        try (LogLines lines = new LogLines(IssuerKeys.class)) {
+            start();
+            for (int s = 0; s < 3_600; s++) {
+                assertRefused(token, KEYS_UNAVAILABLE);
+                time.advance(1_000);
+            }
+            assertRefused(signed(first, VALID.replace("me", "another")), INVALID_TOKEN);
+            assertThat(lines.all()).singleElement().asString().contains("status 503");
+            assertThat(fetches).isBetween(400, 460);
+
+            publish(first);
+            time.advance(IssuerKeys.FAILED_PAUSE_MS);
+            assertThat(tokens.check(token).name()).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void shouldKeepItsKeysIfTheIssuerAnswersWithAPage() throws Exception {
+        start();
+        for (String page : List.of("<html>Maintenance</html>", "{\"error\":\"busy\"}", "")) {
+            answer = CompletableFuture.completedFuture(page);
+            time.advance(IssuerKeys.PERIOD_MS);
+
+            assertThat(tokens.check(signed(first, VALID)).name()).isEqualTo("a");
+        }
+    }
+
+    @Test
+    void shouldNotLetStrangersFloodTheIssuer() throws Exception {
+        start();
+        String rest = signed(second, VALID).replaceFirst("^[^.]*", "");
+        for (int i = 0; i < 5_000; i++) {
+            assertRefused(Base64URL.encode("{\"alg\":\"RS256\",\"kid\":\"" + i + "\"}") + rest, KEYS_UNAVAILABLE);
+            time.advance(2);
+        }
+
+        assertThat(fetches).isEqualTo(11);
+    }
+
+    @Test
+    void shouldReadKeysInEveryForm(@TempDir Path directory) throws Exception {
+        String der = Base64.getMimeEncoder().encodeToString(first.toPublicKey().getEncoded());
+        String pem = "-----BEGIN PUBLIC KEY-----\r\n" + der + "\r\n-----END PUBLIC KEY-----\r\n";
+        String jwk = first.toPublicJWK().toJSONString();
+        String set = "{\"keys\":[{\"kty\":\"new\"},{\"kty\":\"RSA\"},{\"kty\":\"oct\",\"k\":\"AA\"}," + jwk + "]}";
+        for (String form : List.of(
+                pem,
+                "\uFEFF" + pem,
+                pem.replace("\r\n", "\\n"),
+                pem.replace("\r\n", ""),
+                der,
+                jwk,
+                set,
+                Base64URL.encode(set).toString())) {
+            Path file = Files.write(directory.resolve("key"), form.getBytes(UTF_8));
+            for (Map<String, String> given : List.of(
+                    Map.of("mp.jwt.verify.publickey", form),
+                    Map.of("mp.jwt.verify.publickey.location", file.toString()))) {
+                assertThat(withoutUrl(given).check(signed(first, VALID)).name())
+                        .as(form)
+                        .isEqualTo("a");
+            }
+        }
+    }
+
+    @Test
+    void shouldFollowAFileWithKeys(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("keys.json"), new JWKSet(first).toString());
+        tokens = withoutUrl(Map.of("mp.jwt.verify.publickey.location", file.toString()));
+        time.advance(0);
+        assertRefused(signed(second, VALID), INVALID_TOKEN);
+
+        Files.writeString(file, new JWKSet(second).toString());
+        time.advance(IssuerKeys.PERIOD_MS);
+
+        assertThat(tokens.check(signed(second, VALID)).name()).isEqualTo("a");
+        assertRefused(signed(first, VALID), INVALID_TOKEN);
+    }
+
+    @Test
+    void shouldAcceptEllipticCurvesAndEncryptedTokens(@TempDir Path directory) throws Exception {
+        ECKey key = new ECKeyGenerator(Curve.P_256).generate();
+        Path decryption = Files.writeString(directory.resolve("private.json"), second.toJSONString());
+        tokens = withoutUrl(Map.of(
+                "mp.jwt.verify.publickey",
+                Base64.getEncoder().encodeToString(key.toPublicKey().getEncoded()),
+                "mp.jwt.decrypt.key.location",
+                decryption.toString()));
+        String plain = signed(new JWSHeader(JWSAlgorithm.ES256), new ECDSASigner(key), VALID);
+        JWEObject encrypted =
+                new JWEObject(new JWEHeader(JWEAlgorithm.RSA_OAEP_256, EncryptionMethod.A256GCM), new Payload(plain));
+        encrypted.encrypt(new RSAEncrypter(second));
+
+        assertThat(tokens.check(encrypted.serialize()).name()).isEqualTo("a");
+        assertRefused(plain, INVALID_TOKEN);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            issuer              | ','           | MP_JWT_VERIFY_ISSUER
+            publickey           | no key        | MP_JWT_VERIFY_PUBLICKEY
+            publickey.location  | https://a b/  | MP_JWT_VERIFY_PUBLICKEY_LOCATION
+            publickey.algorithm | HS256         | MP_JWT_VERIFY_PUBLICKEY_ALGORITHM
+            clock.skew          | 5m            | MP_JWT_VERIFY_CLOCK_SKEW
+            """)
+    void shouldRefuseSettingsWithWhichNoTokenPasses(String name, String value, String variable) {
+        settings.put("mp.jwt.verify." + name, value);
+
+        assertThatThrownBy(this::read)
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith(variable + " is");
+    }
+
+    private void publish(RSAKey... keys) {
+        answer = CompletableFuture.completedFuture(new JWKSet(List.of(keys)).toString());
+    }
+
+    private TokenSettings read() {
+        return new TokenSettings(name -> Optional.ofNullable(settings.get(name)));
+    }
+
+    private void start() {
+        IssuerKeys keys = new IssuerKeys(
+                "the issuer",
+                () -> {
+                    fetches++;
+                    return answer;
+                },
+                Optional.empty(),
+                time,
+                time);
+        keys.start();
+        time.advance(0);
+        tokens = new TokenCheck(read(), RoleSettings.NONE, keys, time);
+    }
+
+    private TokenCheck withoutUrl(Map<String, String> given) {
+        settings.keySet().removeIf(name -> name.contains("publickey"));
+        settings.putAll(given);
+        return new TokenCheck(read(), RoleSettings.NONE, () -> null, time, time);
+    }
+
+    private void assertRefused(String token, Reason reason) {
+        assertThatThrownBy(() -> tokens.check(token))
+                .as(token)
+                .isInstanceOfSatisfying(
+                        AccessRefusedException.class,
+                        refusal -> assertThat(refusal.reason()).isEqualTo(reason));
+    }
+
+    private static String signed(RSAKey key, String claims) throws JOSEException {
+        JWSHeader header =
+                new JWSHeader.Builder(JWSAlgorithm.RS256).keyID(key.getKeyID()).build();
+        return signed(header, new RSASSASigner(key), claims);
+    }
+
+    private static String signed(JWSHeader header, JWSSigner signer, String claims) throws JOSEException {
+        JWSObject token = new JWSObject(header, new Payload(claims));
+        token.sign(signer);
+        return token.serialize();
+    }
+}
