@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -128,14 +129,20 @@ final class NodeHome implements AutoCloseable {
         return isOperators ? Optional.empty() : Optional.of(directory);
     }
 
-    /** Makes the server's files equal to those in the jar, also after an interrupted start, or one of another version. */
-    void unpack(Path jar) throws IOException {
+    /**
+     * Makes the server's files equal to those in the jar, also after an interrupted start, or one of another version.
+     *
+     * @return a checksum of the files
+     */
+    String unpack(Path jar) throws IOException {
+        CRC32 version = new CRC32();
         Set<Path> wanted = new HashSet<>();
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().startsWith(SERVER) && !entry.isDirectory()) {
                     Path file = directory.resolve(entry.getName());
                     wanted.add(file);
+                    version.update((entry.getName() + entry.getCrc()).getBytes(StandardCharsets.UTF_8));
                     if (!isEqual(file, entry)) {
                         write(zip, entry, file);
                     }
@@ -151,6 +158,7 @@ final class NodeHome implements AutoCloseable {
                 }
             }
         }
+        return Long.toHexString(version.getValue());
     }
 
     private static boolean isEqual(Path file, ZipEntry entry) throws IOException {

@@ -6,6 +6,7 @@ import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,17 +25,20 @@ public final class NodeProcess {
 
     /**
      * The shell becomes the server. Its standard input is a pipe from this process, which the system closes however this
-     * process ends; a second shell then kills the server. {@code --clean} is needed because settings select features.
+     * process ends; a second shell then kills the server.
      */
     private static final String SCRIPT = """
             exec 3<&0 </dev/null
             (trap '' HUP INT TERM; read -r _ <&3; kill -9 $$) >/dev/null 2>&1 &
             export JVM_ARGS="$2 ${JVM_ARGS-}"
-            exec /bin/sh "$1" run replicated-log --clean 3<&-
+            exec /bin/sh "$1" run replicated-log $3 3<&-
             """;
 
     /** Guarded by this; {@code null} before the start. */
     private Process server;
+
+    /** Guarded by this; empty if the operator has chosen the server's directory, which is then cleaned at each start. */
+    private Optional<ServerCaches> caches = Optional.empty();
 
     private NodeProcess() {}
 
@@ -47,9 +51,9 @@ public final class NodeProcess {
                 System.getenv(),
                 Path.of(System.getProperty("user.home")),
                 Path.of(System.getProperty("java.io.tmpdir")))) {
-            home.unpack(jar());
+            String version = home.unpack(jar());
             System.out.println("The files of the server are in " + home.directory());
-            return node.start(home).waitFor();
+            return node.start(home, version).waitFor();
         } catch (IOException e) {
             System.err.println("Node stops, the server cannot be unpacked or started: " + Backups.explain(e)
                     + "; WLP_JAR_EXTRACT_ROOT chooses the directory");
@@ -75,10 +79,22 @@ public final class NodeProcess {
         }
     }
 
-    private synchronized Process start(NodeHome home) throws IOException {
+    private synchronized Process start(NodeHome home, String version) throws IOException {
+        caches = home.output()
+                .filter(own -> !System.getenv().containsKey("WLP_OUTPUT_DIR"))
+                .map(own -> new ServerCaches(own, version, System.getenv()));
+        if (caches.isPresent()) {
+            caches.get().prepare();
+        }
         String options = options(ManagementFactory.getRuntimeMXBean().getInputArguments(), home);
         ProcessBuilder builder = new ProcessBuilder(
-                        "/bin/sh", "-c", SCRIPT, "replicated-log", home.script().toString(), options)
+                        "/bin/sh",
+                        "-c",
+                        SCRIPT,
+                        "replicated-log",
+                        home.script().toString(),
+                        options,
+                        caches.isPresent() ? "" : "--clean")
                 .inheritIO()
                 .redirectInput(ProcessBuilder.Redirect.PIPE);
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
@@ -108,6 +124,7 @@ public final class NodeProcess {
         if (server != null) {
             server.toHandle().destroy(); // Process.destroy would also close the pipe
             status = server.onExit().join().exitValue();
+            caches.filter(any -> STOPPED.contains(server.exitValue())).ifPresent(ServerCaches::keep);
         }
         Runtime.getRuntime().halt(STOPPED.contains(status) ? 0 : status);
     }
