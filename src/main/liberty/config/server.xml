@@ -29,7 +29,7 @@
 
   <!-- Hidden messages go to trace.log. -->
   <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"
-           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
+           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
 
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the

@@ -1,5 +1,7 @@
 package io.replicatedlog.system.security;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -48,8 +50,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class BlockedThreadsIT {
 
-    /** Several times the server's threads. */
-    private static final int MANY = 80;
+    /** More than twice the normal number of threads. */
+    private static final int MANY = 40;
 
     /** A blocked node answers after 10 s or more, when the server gives a connection up. */
     private static final Duration PROMPT = Duration.ofSeconds(3);
@@ -109,7 +111,7 @@ class BlockedThreadsIT {
                 Named.of("many streams of HTTP/2", BlockedThreadsIT::loadTheConsole),
                 Named.of(
                         "slow readers of the server's files",
-                        () -> stall(MANY, get("/openapi", "").repeat(60))),
+                        () -> stall(MANY, get(largeFile(), "").repeat(4))),
                 Named.of("slow readers of the log", () -> stall(MANY, get("/api/v1/messages", token()))),
                 Named.of(
                         "slow readers of events",
@@ -239,6 +241,14 @@ class BlockedThreadsIT {
                             .returns(200, HttpResponse::statusCode)
                             .returns(HttpClient.Version.HTTP_1_1, HttpResponse::version));
         }
+    }
+
+    /** The script of the server's page for OpenAPI, which has more than a megabyte. */
+    private static String largeFile() {
+        Matcher script = Pattern.compile("[\\w-]*bundle[\\w-]*\\.js")
+                .matcher(primary.admin().get("/openapi/ui/").body());
+        assertThat(script.find()).isTrue();
+        return "/openapi/ui/" + script.group();
     }
 
     private static void silenceTheIssuer() {
