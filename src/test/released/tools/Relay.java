@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 public class Relay {
 
-    private static final int MAGIC = 0x524C4237;
+    private static final Set<Integer> MAGICS = Set.of(0x524C4237, 0x524C4238);
     private static final int MAX_EXAMPLE_BYTES = 16 * 1024;
     private static final Pattern MEMBER = Pattern.compile("\"([A-Za-z]+)\":");
     private static final Set<String> OF_THE_CONNECTION =
@@ -97,13 +97,13 @@ public class Relay {
 
     /** Which members JSON has, and which type a problem; which parts a batch has. */
     private static String shape(byte[] body) {
-        if (body.length > 107 && ByteBuffer.wrap(body).getInt() == MAGIC) {
+        if (body.length > 107 && MAGICS.contains(ByteBuffer.wrap(body).getInt())) {
             ByteBuffer batch = ByteBuffer.wrap(body);
             int holders = batch.get(100);
             int members = batch.getInt(103);
             int records = body.length - 107 - 24 * holders - batch.getShort(101) - members;
-            return " " + holders + (members > 0) + (records > 0) + (batch.getLong(68) > 0) + (batch.getLong(60) > 0)
-                    + new String(body, UTF_8).contains("\0order-"); // a record with the name of a stream
+            return " " + batch.getInt(0) + holders + (members > 0) + (records > 0) + (batch.getLong(68) > 0) + (batch.getLong(60) > 0)
+                    + new String(body, UTF_8).contains("order-"); // a record with the name of a stream
         }
         String text = new String(body, UTF_8);
         return text.startsWith("{")

@@ -33,13 +33,30 @@ public record RecordedData(Release release) {
 
     /** Copies a data directory, so that a test can change it. */
     public Path copy(String node, Path to) throws IOException {
-        Files.createDirectories(to);
-        try (Stream<Path> files = Files.list(file(node))) {
-            for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(file.getFileName()));
+        return copyFolder(file(node), to);
+    }
+
+    /** Copies an auditor's folder: evidence, both keys, and a receipt with its message. */
+    public Path copyAudit(Path to) throws IOException {
+        return copyFolder(release.file("audit"), to);
+    }
+
+    private static Path copyFolder(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Path copy = to.resolve(from.relativize(file));
+                Files.createDirectories(copy.getParent());
+                Files.copy(file, copy);
             }
         }
         return to;
+    }
+
+    /** The offsets that the consumer {@code billing} of the streams {@code order-*} has handled. */
+    public List<Long> handled() throws IOException {
+        return Files.readAllLines(file("billing.handled")).stream()
+                .map(Long::valueOf)
+                .toList();
     }
 
     /** The entries that the release read from the data directory, in the form of {@link #line}. */

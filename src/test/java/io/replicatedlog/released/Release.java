@@ -5,7 +5,8 @@ import java.nio.file.Path;
 /** The releases that are recorded in {@code src/test/released}, oldest first. */
 public enum Release {
     BEFORE_STREAMS("197f5b3"),
-    WITH_STREAMS("67b963b");
+    WITH_STREAMS("67b963b"),
+    WITH_CONSUMERS("0b6fb25");
 
     private final String commit;
 
@@ -13,12 +14,13 @@ public enum Release {
         this.commit = commit;
     }
 
-    static Release newest() {
-        return values()[values().length - 1];
-    }
-
     public boolean hasStreams() {
         return this != BEFORE_STREAMS;
+    }
+
+    /** Returns whether the release writes records of version 2, and keeps its index of streams in RocksDB. */
+    public boolean hasRecordsOfVersion2() {
+        return compareTo(WITH_CONSUMERS) >= 0;
     }
 
     /** A file or a folder of this release's recording. */

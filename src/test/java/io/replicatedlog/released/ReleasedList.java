@@ -15,8 +15,8 @@ public final class ReleasedList {
     private ReleasedList() {}
 
     /**
-     * Compares the list of each release. Writes the list of the newest release first if {@code -Dreleased.write=true} is set, which is
-     * right only for the source code of that release.
+     * Compares the list of each release. Writes the list of the release that {@code -Dreleased.write} names first, which is right
+     * only for the source code of that release.
      *
      * @param name of the file
      * @param present the present features, in any order
@@ -30,7 +30,7 @@ public final class ReleasedList {
     private static void assertStillThere(Release release, String name, Collection<String> present) {
         Path list = release.file("lists").resolve(name);
         try {
-            if (Boolean.getBoolean("released.write") && release == Release.newest()) {
+            if (release.toString().equals(System.getProperty("released.write"))) {
                 Files.createDirectories(list.getParent());
                 Files.write(list, new TreeSet<>(present));
             }

@@ -1,7 +1,9 @@
 package io.replicatedlog.system.promises;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.released.RecordedData;
@@ -12,10 +14,16 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import jakarta.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -47,8 +55,15 @@ class LastReleaseIT {
         }
     }
 
+    private static final String POSITIONS = "consumer:billing";
+    private static final String JAVA =
+            Path.of(System.getProperty("java.home"), "bin", "java").toString();
+
+    @TempDir
+    private Path auditor;
+
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(names = {"BEFORE_STREAMS", "WITH_STREAMS"})
     void shouldOpenAndExtendTheDataAndTheBackupOfARelease(Release release) throws IOException {
         RecordedData data = new RecordedData(release);
         List<Entry> entries =
@@ -76,6 +91,85 @@ class LastReleaseIT {
         }
     }
 
+    /** {@code StoredDataTest} restores the backups of these releases. */
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"BEFORE_STREAMS", "WITH_STREAMS"})
+    void shouldContinueTheStreamsTheConsumerAndTheEvidenceOfARelease(Release release) throws Exception {
+        RecordedData data = new RecordedData(release);
+        List<Entry> entries =
+                data.entries(RecordedData.ALONE).stream().map(Entry::recorded).toList();
+        try (LibertyNode updated = LibertyCluster.node("release-" + release, "updated", Map.of())) {
+            updated.advertise(data.url(RecordedData.ALONE));
+            data.copy(RecordedData.ALONE, updated.data());
+            Files.setPosixFilePermissions( // Git does not keep them
+                    data.copyAudit(auditor).resolve("test-only.key"), PosixFilePermissions.fromString("rw-------"));
+            Path index = updated.data().resolve("stream-index/IDENTITY");
+            String recordedIndex = Files.readString(index);
+            LogClient node = updated.launch().awaitReady().client();
+
+            assertHoldsAllAndAppends(node, "/api/v1/entries", entries);
+            assertThat(node.get("/api/v1/streams/half-trimmed?from=0").status()).isEqualTo(410);
+            assertThat(read(node, "/api/v1/streams/order-1?from=0"))
+                    .isEqualTo(streams(entries).get("order-1"));
+            assertContinuesTheConsumer(updated, data.handled(), entries);
+            assertHoldsAndExtendsStreams(
+                    node,
+                    entries.stream()
+                            .filter(entry -> !entry.stream().equals(POSITIONS))
+                            .toList());
+            assertContinuesTheEvidence(updated, data.handled().get(0));
+            assertThat(index).as("the index is not built again").hasContent(recordedIndex);
+        }
+    }
+
+    private static void assertContinuesTheConsumer(LibertyNode node, List<Long> handled, List<Entry> entries) {
+        List<Long> orders = entries.stream()
+                .filter(entry -> entry.stream().startsWith("order-"))
+                .map(Entry::offset)
+                .toList();
+        List<Long> all = new CopyOnWriteArrayList<>(handled);
+        assertThat(orders).hasSizeGreaterThan(handled.size());
+        try (var log = io.replicatedlog.client.LogClient.of(node.url())) {
+            log.consume("billing", "order-*", entry -> all.add(entry.offset()));
+            await().atMost(Duration.ofMinutes(1)).until(() -> all.size() >= orders.size());
+        }
+        assertThat(all).isEqualTo(orders);
+    }
+
+    private void assertContinuesTheEvidence(LibertyNode node, long proven) throws Exception {
+        long sealed = sealed();
+        String verify = "verify evidence --verifier verifier.txt";
+
+        assertThat(audit(node, "check receipt.tlog-proof message.txt --verifier verifier.txt"))
+                .contains("was sealed as entry " + proven + " in stream order-1");
+        assertThat(audit(node, verify)).contains("evidence: " + sealed + " entries", "entries match");
+        audit(node, "seal evidence --key test-only.key");
+        assertThat(sealed())
+                .as("all entries but the one in the gap")
+                .isEqualTo(node.client().cluster().getJsonNumber("committed").longValue() - 1);
+        assertThat(audit(node, verify)).contains("evidence: " + sealed() + " entries", "entries match");
+    }
+
+    private long sealed() throws IOException {
+        return Long.parseLong(
+                Files.readAllLines(auditor.resolve("evidence/checkpoint")).get(1));
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    private String audit(LibertyNode node, String arguments) throws IOException, InterruptedException {
+        String jar = Path.of("target/replicated-log.jar").toAbsolutePath().toString();
+        ProcessBuilder command = new ProcessBuilder(JAVA, "-XX:TieredStopAtLevel=1", "-jar", jar, "audit");
+        command.command().addAll(List.of(arguments.split(" ")));
+        command.environment().put("REPLICATEDLOG_URL", node.url());
+        Process process =
+                command.directory(auditor.toFile()).redirectErrorStream(true).start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertThat(process.waitFor()).as(output).isZero();
+        return output;
+    }
+
     private static void assertHoldsAllAndAppends(LogClient node, String path, List<Entry> entries) {
         assertThat(read(node, path)).isEqualTo(entries);
         assertThat(node.append("of the next release", 1).offset()).isEqualTo(end(entries));
@@ -95,6 +189,7 @@ class LastReleaseIT {
 
         assertThat(node.get("/api/v1/streams").json().getJsonArray("streams").getValuesAs(JsonObject.class))
                 .extracting(stream -> stream.getString("name"))
+                .filteredOn(name -> !name.equals(POSITIONS))
                 .containsExactlyInAnyOrderElementsOf(streams.keySet());
         assertThat(read(node, "/api/v1/streams/all-trimmed" + fromStart)).isEmpty();
         streams.forEach((name, recorded) -> {

@@ -75,7 +75,13 @@ class RollingUpgradeIT {
                         .isEqualTo("no");
             }
 
-            assertThat(updated.data().resolve("identity")).content().startsWith("replicated-log identity 5");
+            assertThat(updated.data().resolve("identity"))
+                    .content()
+                    .startsWith("replicated-log identity " + (release.hasRecordsOfVersion2() ? 6 : 5));
+            if (release.hasRecordsOfVersion2()) {
+                await().untilAsserted(() ->
+                        assertThat(old.data().resolve("stream-index/CURRENT")).exists());
+            }
             upgradeUnderLoad(release, old, updated);
             await().untilAsserted(() -> assertThat(both)
                     .allSatisfy(node -> assertThat(node.data().resolve("identity"))
