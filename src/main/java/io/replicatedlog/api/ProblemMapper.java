@@ -13,6 +13,7 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.primary.AppendInDoubtException;
 import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.EndMovedException;
+import io.replicatedlog.primary.MembersInDoubtException;
 import io.replicatedlog.primary.MembersUnchangedException;
 import io.replicatedlog.primary.NotCommittedException;
 import io.replicatedlog.primary.StreamMovedException;
@@ -79,6 +80,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             on(MismatchException.class, ProblemMapper::mismatch),
             on(ReplicationRefusedException.class, ProblemMapper::refused),
             on(MembersUnchangedException.class, not -> Problem.of(ProblemType.MEMBERS_UNCHANGED, not.getMessage())),
+            on(MembersInDoubtException.class, doubt -> Problem.of(ProblemType.OUTCOME_UNKNOWN, doubt.getMessage())),
             on(IOException.class, ProblemMapper::incomplete));
 
     /** Creates the problem for exceptions of one class. */

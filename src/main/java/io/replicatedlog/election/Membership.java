@@ -1,6 +1,7 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.election.MemberChanges.Standing;
+import io.replicatedlog.primary.MembersInDoubtException;
 import io.replicatedlog.primary.MembersUnchangedException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.LogPosition;
@@ -68,7 +69,8 @@ public final class Membership {
     /**
      * Makes a node a learner. Does nothing if it is a learner or a member.
      *
-     * @return fails with a {@link MembersUnchangedException}, without a change, if the node cannot be added
+     * @return fails with a {@link MembersUnchangedException}, without a change, if the node cannot be added; with
+     *     a {@link MembersInDoubtException} if this node steps down during the change
      */
     public CompletionStage<Outcome> add(Member node) {
         Members before = present();
@@ -130,7 +132,8 @@ public final class Membership {
     /**
      * Removes a member or learner. Does nothing if the node is neither.
      *
-     * @return fails with a {@link MembersUnchangedException}, without a change, if the node cannot be removed
+     * @return fails with a {@link MembersUnchangedException}, without a change, if the node cannot be removed;
+     *     with a {@link MembersInDoubtException} if this node steps down during the change
      */
     public CompletionStage<Outcome> remove(Member node) {
         Members before = present();
@@ -173,7 +176,7 @@ public final class Membership {
                         + next.learners().keySet());
                 changed.run();
             }
-            awaitInstalled(node, deadlineMs, outcome);
+            awaitInstalled(node, next.version().epoch(), deadlineMs, outcome);
         } catch (MembersUnchangedException e) {
             if (environment.clock().nowMs() >= deadlineMs
                     || parts.primaryLog().currentEpoch().isEmpty()) {
@@ -186,18 +189,17 @@ public final class Membership {
         }
     }
 
-    private void awaitInstalled(Member node, long deadlineMs, CompletableFuture<Outcome> outcome) {
+    /** @param epoch of the change; another epoch may have another list of members */
+    private void awaitInstalled(Member node, long epoch, long deadlineMs, CompletableFuture<Outcome> outcome) {
         boolean isInstalled = parts.primaryLog().membership().isInstalled();
-        if (isInstalled
-                || environment.clock().nowMs() >= deadlineMs
-                || parts.primaryLog().members().isEmpty()) {
-            Standing standing = parts.primaryLog()
-                    .members()
-                    .map(members -> MemberChanges.standing(members, node))
-                    .orElse(Standing.REMOVED);
-            outcome.complete(new Outcome(node, standing, isInstalled));
+        Optional<Members> members =
+                parts.primaryLog().members().filter(now -> now.version().epoch() == epoch);
+        if (members.isEmpty()) {
+            outcome.completeExceptionally(new MembersInDoubtException());
+        } else if (isInstalled || environment.clock().nowMs() >= deadlineMs) {
+            outcome.complete(new Outcome(node, MemberChanges.standing(members.get(), node), isInstalled));
         } else {
-            environment.scheduler().after(STEP_MS, () -> awaitInstalled(node, deadlineMs, outcome));
+            environment.scheduler().after(STEP_MS, () -> awaitInstalled(node, epoch, deadlineMs, outcome));
         }
     }
 

@@ -45,6 +45,7 @@ public final class PrimaryMembers {
      * @param change returns the next list for the present one; the same list if there is nothing to change
      * @return the list that counts now
      * @throws MembersUnchangedException if the list cannot be changed now; it has not changed
+     * @throws MembersInDoubtException if the epoch ended while the list was stored
      * @throws io.replicatedlog.log.StorageException if the list could not be stored; whether it counts is known later
      */
     public Members change(UnaryOperator<Members> change) {
@@ -62,8 +63,11 @@ public final class PrimaryMembers {
             }
             Identity now = identity.update(known -> known.isOf(epoch.id()) ? known.changed(next) : known);
             synchronized (primary) {
-                if (epoch != primary.epoch() || !now.members().equals(Optional.of(next))) {
+                if (!now.members().equals(Optional.of(next))) {
                     throw new MembersUnchangedException("This node is no longer the primary");
+                }
+                if (epoch != primary.epoch()) {
+                    throw new MembersInDoubtException();
                 }
                 epoch.change(next);
                 rounds.change(epoch.others());

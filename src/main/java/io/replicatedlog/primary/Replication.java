@@ -218,7 +218,7 @@ public final class Replication implements SecondaryReplicator.Listener {
             try {
                 change(members -> members.isLearner(learner) ? members.joined(learner) : members);
                 LOG.info(() -> learner + " holds the log and is now a member; members: " + members());
-            } catch (MembersUnchangedException e) {
+            } catch (MembersUnchangedException | MembersInDoubtException e) {
                 LOG.log(FINE, e, () -> learner + " cannot become a member yet");
             }
         }

@@ -11,6 +11,7 @@ import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.AppendInDoubtException;
 import io.replicatedlog.primary.AppendRefusedException;
+import io.replicatedlog.primary.MembersInDoubtException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.ReplicationRefusedException;
@@ -56,6 +57,7 @@ class ProblemMapperTest {
                         new AppendRefusedException(AppendRefusedException.Reason.KEY_REUSED, "a new key"),
                         ProblemType.KEY_REUSED),
                 arguments(new AppendInDoubtException("the node stops"), ProblemType.OUTCOME_UNKNOWN),
+                arguments(new MembersInDoubtException(), ProblemType.OUTCOME_UNKNOWN),
                 arguments(new LogFullException("free disk space"), ProblemType.LOG_FULL),
                 arguments(StorageException.damaged("check the disk"), ProblemType.STORAGE_FAILED),
                 arguments(new TooManyReadersException(1, "wait", "max-readers"), ProblemType.TOO_MANY_READERS),

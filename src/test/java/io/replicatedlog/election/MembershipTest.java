@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.election.MemberChanges.Standing;
 import io.replicatedlog.election.Membership.Outcome;
 import io.replicatedlog.election.SampleNode.Configured;
+import io.replicatedlog.primary.MembersInDoubtException;
 import io.replicatedlog.primary.MembersUnchangedException;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.LogLines;
@@ -142,6 +143,27 @@ class MembershipTest {
         node.passes(3 * TIMEOUT_MS);
 
         assertThatThrownBy(second::join).hasMessageContaining("The last change of the members is still in progress");
+    }
+
+    @Test
+    void shouldNotKnowTheOutcomeIfItStepsDownBeforeAMajorityHasTheChange() {
+        CompletableFuture<Outcome> removed = remove(3);
+
+        node.receivesHeartbeat(2, present().version().epoch() + 1);
+        node.passes(20);
+
+        assertThatThrownBy(() -> removed.getNow(null)).hasCauseInstanceOf(MembersInDoubtException.class);
+    }
+
+    @Test
+    void shouldNotKnowTheOutcomeIfItStepsDownWhileItStoresTheChange() {
+        assertThatThrownBy(() -> node.primaryLog.membership().change(members -> {
+                    node.primaryLog.stepDownBelow(Long.MAX_VALUE, "another primary");
+                    return members.left(member(3));
+                }))
+                .isInstanceOf(MembersInDoubtException.class);
+
+        assertThat(node.stored().members().orElseThrow().list()).doesNotContain(member(3));
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeUrl;
+import io.replicatedlog.storage.IdentityStore;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.bind.annotation.JsonbPropertyOrder;
@@ -44,6 +45,9 @@ public class MemberNodes {
 
     @Inject
     private PrimaryLog primaryLog;
+
+    @Inject
+    private IdentityStore identity;
 
     @Inject
     private Replication replication;
@@ -117,7 +121,8 @@ public class MemberNodes {
     }
 
     private Response response(Membership.Outcome outcome) {
-        Members members = present();
+        // The stored list, because this node may have stepped down since the change.
+        Members members = identity.load().members().orElseThrow();
         NodeDocument document = new NodeDocument(
                 outcome.node().url(),
                 outcome.standing().toString(),
