@@ -15,6 +15,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -42,6 +43,9 @@ final class PreVote {
 
     /** The reason of each member that would not vote for this node. */
     private final Map<Member, String> refusals = new LinkedHashMap<>();
+
+    /** The log of each member that has refused because it holds another one. */
+    private final Map<Member, UUID> foreignLogs = new LinkedHashMap<>();
 
     /** The highest epoch in the answers. */
     private long epoch;
@@ -91,6 +95,9 @@ final class PreVote {
         if (cause instanceof ReplicationRefusedException refusal) {
             epoch = Math.max(epoch, refusal.epoch());
             hasPrimary = hasPrimary || refusal.reason() == Reason.LED;
+            refusal.currentEpoch()
+                    .filter(any -> refusal.reason() == Reason.FOREIGN_LOG)
+                    .ifPresent(other -> foreignLogs.put(member, other.logId()));
         }
     }
 
@@ -122,8 +129,11 @@ final class PreVote {
     }
 
     private boolean hasMajority(UUID log) {
-        boolean isComplete = own.isComplete() && !Voters.isOldCopy(own, own, granted.values());
-        return voters.complete(granted, own, log).size() >= voters.needed(isComplete);
+        return voters.complete(granted, own, log).size() >= voters.needed(isComplete());
+    }
+
+    private boolean isComplete() {
+        return own.isComplete() && !Voters.isOldCopy(own, own, granted.values());
     }
 
     /** Describes the missing votes, and what an operator can do. */
@@ -132,10 +142,40 @@ final class PreVote {
                 .filter(member -> !granted.containsKey(member))
                 .map(member -> member + ": " + refusals.getOrDefault(member, "no answer"))
                 .collect(joining("; "));
-        return granted.size() + " of " + voters.needed(own.isComplete()) + " votes from other nodes"
-                + (missing.isEmpty() ? "" : " (" + missing + ")")
+        String why = missing.isEmpty() ? "" : " (" + missing + ")";
+        Map<Member, UUID> logs = logs();
+        Set<UUID> ids = Set.copyOf(logs.values());
+        if (ids.size() > 1) {
+            return "the members have different logs: "
+                    + logs.entrySet().stream()
+                            .map(log -> log.getKey() + " has " + log.getValue())
+                            .collect(joining(", "))
+                    + why + ". Move the data directories with the wrong log away";
+        }
+        Set<Member> counted = ids.isEmpty()
+                ? granted.keySet()
+                : voters.complete(granted, own, ids.iterator().next()).keySet();
+        int needed = ids.isEmpty() ? voters.others().size() : voters.needed(isComplete());
+        List<Member> incomplete = voters.others().stream()
+                .filter(member -> granted.containsKey(member) && !counted.contains(member))
+                .toList();
+        return counted.size() + " of " + needed + " votes from other nodes" + why
+                + (incomplete.isEmpty() ? "" : "; not counted, because they may lack entries: " + incomplete)
                 + describeOldCopies()
                 + (hasPrimary ? "" : voters.remedy(granted.size()));
+    }
+
+    /** The known logs of all members, in the order of the members. */
+    private Map<Member, UUID> logs() {
+        Map<Member, UUID> logs = new LinkedHashMap<>();
+        for (Member member : voters.members().list()) {
+            Optional.ofNullable(member.equals(voters.self()) ? own : granted.get(member))
+                    .flatMap(LogPosition::currentEpoch)
+                    .map(Epoch::logId)
+                    .or(() -> Optional.ofNullable(foreignLogs.get(member)))
+                    .ifPresent(log -> logs.put(member, log));
+        }
+        return logs;
     }
 
     private String describeOldCopies() {

@@ -219,8 +219,9 @@ final class VoteTally {
         boolean isAlone = voters.others().isEmpty();
         boolean isForced = missing > 0 && (isAlone || isSufficient(usable.size()));
         if (missing > 0 && !isForced) {
+            String otherLogs = summary.ofOtherLogsThan(log);
             return new Wait("votes missing for epoch " + epoch + ": " + missing + ", from "
-                    + summary.of(without(complete)) + voters.remedy(usable.size()) + summary.ofOtherLogsThan(log));
+                    + summary.of(without(complete)) + (otherLogs.isEmpty() ? voters.remedy(usable.size()) : otherLogs));
         }
         Map<Member, LogPosition> sources = isForced || haveAllVoted ? usable : complete;
         Optional<Map.Entry<Member, LogPosition>> furthest =

@@ -130,8 +130,41 @@ class PreVoteTest {
         other(2).grantsPreVote(holds(2, 5, 4));
 
         assertThat(preVote.describe())
-                .contains("1 of 1 votes", "http://node3:8080: no answer", "replicatedlog.recovery-answers=1")
-                .contains("old copy", "[http://node2:8080]");
+                .contains("0 of 1 votes", "http://node3:8080: no answer", "replicatedlog.recovery-answers=1")
+                .contains("not counted", "old copy", "[http://node2:8080]");
+    }
+
+    @Test
+    void shouldNameTheOtherLogOfVotersAndAdviseNoRecovery() {
+        PreVote preVote = start(3, holds(1, 5, 9));
+
+        other(2).grantsPreVote(holdsOf(OTHER_LOG, 2, 5, 0));
+        other(3).grantsPreVote(holds(3, 5, 9));
+
+        assertThat(preVote.describe())
+                .contains("different logs", "http://node1:8080 has " + LOG, "http://node2:8080 has " + OTHER_LOG)
+                .doesNotContain("votes", "recovery-answers");
+    }
+
+    @Test
+    void shouldNameTheOtherLogInARefusalAndAdviseNoRecovery() {
+        PreVote preVote = start(3, holdsOf(OTHER_LOG, 1, 5, 9));
+
+        other(2).refusesPreVote(Reason.FOREIGN_LOG, 5);
+
+        assertThat(preVote.describe())
+                .contains("http://node1:8080 has " + OTHER_LOG, "http://node2:8080 has " + LOG)
+                .contains("http://node3:8080: no answer")
+                .doesNotContain("recovery-answers");
+    }
+
+    @Test
+    void shouldCountAllMembersAsNeededForANewLog() {
+        PreVote preVote = start(5, hasNoLog(1));
+
+        List.of(2, 3, 4).forEach(number -> other(number).grantsPreVote(hasNoLog(number)));
+
+        assertThat(preVote.describe()).contains("3 of 4 votes");
     }
 
     /** The next election needs a higher epoch than any in which a member has voted. */
