@@ -107,7 +107,7 @@ class ClusterState {
                 new QuorumDocument(Quorum.of(nodes, config.quorum()).required(), 1 + replication.followers()),
                 pending.size(),
                 storage(),
-                leadership.risk().map(why -> "it went on " + why).orElse(null),
+                leadership.risk().orElse(null),
                 replication.status().stream().map(this::document).toList());
     }
 

@@ -4,6 +4,8 @@ import com.sun.management.OperatingSystemMXBean;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.FromNodes;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.Append;
@@ -71,8 +73,12 @@ public class WarmUp {
     /** Appends as {@link AppendResource} does. */
     @POST
     public CompletionStage<Response> append(InputStream body) throws IOException {
+        ReplicatedLogNode node = scratch;
+        if (node == null) {
+            throw new BadRequestProblem(ProblemType.NOT_FOUND, "This path exists only while the node warms up");
+        }
         return bodies.read(body, bytes -> new JsonFormat().decode(bytes, name -> null, configured.get(), 1))
-                .thenCompose(read -> scratch.append(Append.of(read.messages(), read.w()), read.timeoutMs())
+                .thenCompose(read -> node.append(Append.of(read.messages(), read.w()), read.timeoutMs())
                         .outcome())
                 .thenApply(outcome -> Response.ok(
                                 AppendAnswer.of(outcome, 0, 1, false).toBody())

@@ -68,6 +68,13 @@ class LonePrimaryIT {
         await().atMost(Duration.ofSeconds(20)).until(client::mode, "READ_WRITE"::equals);
     }
 
+    @Test
+    void shouldSayWhichEntriesMayBeLost() {
+        assertThat(node.client().cluster().getString("mayBeLost"))
+                .startsWith("replicatedlog.recovery-answers allowed an election")
+                .contains("http://127.0.0.1:1");
+    }
+
     /** Stops the node while clients follow the log, one of which does not read; orchestrators kill a node after 45 s. */
     @AfterAll
     static void shouldStopInTimeWhileClientsFollowTheLog() throws IOException {
