@@ -7,6 +7,7 @@ import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.runtime.RetryPause;
 import io.replicatedlog.storage.Identity;
 import java.net.URI;
 import java.util.Optional;
@@ -27,6 +28,9 @@ final class ElectionLoop {
     /** Checks of the state in one election time-out. */
     private static final int TICKS = 8;
 
+    private static final long WARNING_GRACE_MS = 60_000;
+    private static final long MAX_WARNING_PAUSE_MS = 5 * 60_000;
+
     private final Leadership.Settings settings;
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
@@ -37,6 +41,9 @@ final class ElectionLoop {
     private final RecoveryReport report;
     private final PrimaryProbe probe;
     private final Election.Services services;
+
+    /** A node that refuses entries loses its primary with each long backoff of that primary. */
+    private final RetryPause lostPrimaryWarnings;
 
     /** Set once the process is stopping: this node starts no election from then on. */
     private volatile boolean isStopping;
@@ -58,6 +65,7 @@ final class ElectionLoop {
         this.view = view;
         this.primaryRole = primaryRole;
         this.report = report;
+        this.lostPrimaryWarnings = new RetryPause(environment.clock(), WARNING_GRACE_MS, MAX_WARNING_PAUSE_MS);
         this.probe = new PrimaryProbe(
                 parts,
                 environment,
@@ -132,7 +140,8 @@ final class ElectionLoop {
 
     private void logLostPrimary() {
         OptionalLong silentMs = state.lostPrimaryMs();
-        if (silentMs.isPresent() && members.exclusion().isEmpty()) { // the primary sends nothing to a removed node
+        // The primary sends nothing to a removed node.
+        if (silentMs.isPresent() && members.exclusion().isEmpty() && lostPrimaryWarnings.tryAttempt()) {
             LOG.warning("No primary: last heartbeat from "
                     + parts.identity().load().primary().map(URI::toString).orElse("the primary") + " "
                     + silentMs.getAsLong() + " ms ago");

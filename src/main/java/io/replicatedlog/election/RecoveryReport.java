@@ -25,7 +25,8 @@ final class RecoveryReport {
     private final ReadOnlyMode readOnlyMode;
     private final RecoveryPermission permission;
 
-    /** The occurrences of each reason since this node last had a primary or was one; the oldest reason first. */
+    /** The occurrences of each reason since this node last had a primary or was one; the oldest reason first. Without
+     * epochs, because each election has another one. */
     private final Map<String, Integer> occurrences = new LinkedHashMap<>();
 
     RecoveryReport(PrimaryLog primaryLog, ReadOnlyMode readOnlyMode, RecoveryPermission permission) {
@@ -36,7 +37,7 @@ final class RecoveryReport {
 
     void waiting(String reason) {
         String why = permission.isUsed() ? reason + ". " + RecoveryPermission.AGAIN : reason;
-        boolean isLogged = count(why) == LOGGED_OCCURRENCE;
+        boolean isLogged = count(why.replaceAll("epoch \\d+", "epoch")) == LOGGED_OCCURRENCE;
         if (primaryLog.currentEpoch().isEmpty()) {
             readOnlyMode.enter(Cause.RECOVERY, "recovering: " + why);
         }

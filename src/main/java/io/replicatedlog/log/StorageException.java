@@ -55,7 +55,7 @@ public final class StorageException extends ReplicatedLogException {
     }
 
     /** The first offset of the damaged segment; empty if no segment is damaged. */
-    OptionalLong damagedSegment() {
+    public OptionalLong damagedSegment() {
         return segment < 0 ? OptionalLong.empty() : OptionalLong.of(segment);
     }
 

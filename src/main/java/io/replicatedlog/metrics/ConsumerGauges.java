@@ -30,7 +30,7 @@ public class ConsumerGauges {
 
     private static final Logger LOG = Logger.getLogger(ConsumerGauges.class.getName());
 
-    private static final long PERIOD_MS = 5_000;
+    static final long PERIOD_MS = 5_000;
 
     private static final String POSITION = "replicatedlog.consumer.position";
     private static final String UNREAD = "replicatedlog.consumer.unread.age.seconds";

@@ -115,6 +115,10 @@ public class StateGauges {
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
         gauge(
+                "replicatedlog.stream.index.failing",
+                "1 while the index of streams cannot be saved or read",
+                () -> streams.isIndexFailing() ? 1 : 0);
+        gauge(
                 "replicatedlog.certificate.remaining.seconds",
                 "The time until this node's TLS certificate expires; NaN without TLS",
                 certificate::remainingSeconds);

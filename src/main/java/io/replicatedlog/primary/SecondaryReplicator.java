@@ -16,6 +16,7 @@ import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Progress;
+import io.replicatedlog.runtime.RetryPause;
 import io.replicatedlog.runtime.Scheduler;
 import io.replicatedlog.tracing.Tracing;
 import java.util.Optional;
@@ -35,11 +36,15 @@ public final class SecondaryReplicator {
 
     private static final Logger LOG = Logger.getLogger(SecondaryReplicator.class.getName());
 
+    /** The longest time between two log lines about a catch-up without progress. */
+    private static final long MAX_STALLED_LINE_PAUSE_MS = 10 * 60_000;
+
     private final Member member;
     private final Peer peer;
     private final PrimaryLog log;
     private final ReplicationProgress progress;
     private final BatchDelay batchDelay;
+    private final RetryPause stalledLines;
     private final Progress catchUp;
     private final Services services;
     private final Meters meters;
@@ -117,6 +122,7 @@ public final class SecondaryReplicator {
         this.batchDelay = new BatchDelay(maxGatherNs);
         this.catchUp = new Progress("entries", manyEntries);
         this.services = services;
+        this.stalledLines = new RetryPause(services.clock(), 0, MAX_STALLED_LINE_PAUSE_MS);
         this.meters = meters;
     }
 
@@ -310,7 +316,8 @@ public final class SecondaryReplicator {
 
     private void report(
             Batch batch, long heldEnd, long heldBefore, ReplicationProgress.Answer counted, int failuresBefore) {
-        if (catchUp.update(nowMs(), log.end() - heldEnd)) {
+        if (catchUp.update(nowMs(), log.end() - heldEnd)
+                && (catchUp.remainingSeconds().isPresent() || stalledLines.tryAttempt())) {
             LOG.info("Replication to " + member + " is catching up: " + catchUp.describe());
         }
         if (heldEnd < heldBefore) {

@@ -141,10 +141,7 @@ final class Follower {
             committed.raise(CommittedOffset.within(log, end, batch.committed()));
             boolean isIdle = batch.records().isEmpty() && committed.get() == committedBefore;
             Identity identity = storeProgress(batch, end, incarnation, isIdle);
-            if (batch.logStart() > log.start()) {
-                listener.trims();
-            }
-            matchedLog.trim(batch.logStart(), end);
+            matchedLog.trim(batch.logStart(), end, listener::trims);
             return new Acknowledgement(
                     identity.node(),
                     end,

@@ -34,6 +34,9 @@ final class MatchedLog {
      */
     private long matched;
 
+    /** The offset of the last {@link #resetTo}; -1 for none. */
+    private long lastRestart = -1;
+
     /** The incarnation of the storage to which {@link #matched} applies. */
     private long incarnation;
 
@@ -158,8 +161,13 @@ final class MatchedLog {
      * @param previousEpoch of the other node's trimmed entry before the start
      */
     void resetTo(long start, long previousEpoch) {
-        LOG.info("Restarting the log at offset " + start + ", where the other node's log starts; this node had ["
-                + log.start() + ", " + log.end() + ")");
+        // A node that cannot store entries restarts its log after each trim of the primary.
+        Level level = log.end() == lastRestart ? Level.FINE : Level.INFO;
+        lastRestart = start;
+        LOG.log(
+                level,
+                "Restarting the log at offset " + start + ", where the other node's log starts; this node had ["
+                        + log.start() + ", " + log.end() + ")");
         log.resetTo(start, previousEpoch, committed.get());
         reorderBuffer.clear(); // the primary sends everything from the new start
         noticeReopening();
@@ -171,11 +179,15 @@ final class MatchedLog {
      * before the next batches.
      *
      * @param end this log matches the primary's up to here
+     * @param beforeTrim runs only if entries are trimmed, and so not with each batch while a backup holds them
      */
-    void trim(long start, long end) {
+    void trim(long start, long end, Runnable beforeTrim) {
         if (start > log.start() && start <= end && start <= committed.get()) {
             try {
-                log.holds().trim(start, log::trim);
+                log.holds().trim(start, allowed -> {
+                    beforeTrim.run();
+                    log.trim(allowed);
+                });
             } catch (LogFullException e) {
                 LOG.log(Level.FINE, "Cannot trim the log; the next batch tries again", e);
             }

@@ -6,6 +6,7 @@ import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.RepairSource;
 import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.protocol.Epoch;
@@ -60,8 +61,15 @@ public final class Storage implements AutoCloseable {
     private final AtomicLong repaired = new AtomicLong();
     private final AtomicLong scrubbed = new AtomicLong();
 
+    /** @param pauses guarded by {@link #mending} */
     private record Files(
-            WatchedDisk disk, SegmentedLog log, IdentityFile identity, long timeoutMs, PeerCopies copies, Clock clock) {
+            WatchedDisk disk,
+            SegmentedLog log,
+            IdentityFile identity,
+            long timeoutMs,
+            PeerCopies copies,
+            Clock clock,
+            MendingPauses pauses) {
 
         Optional<StorageException> failure() {
             return log.failure().or(identity::failure);
@@ -121,7 +129,8 @@ public final class Storage implements AutoCloseable {
         Storage storage = new Storage(
                 log,
                 identity,
-                Optional.of(new Files(watched, log, identity, bounds.diskTimeoutMs(), copies, clock)),
+                Optional.of(new Files(
+                        watched, log, identity, bounds.diskTimeoutMs(), copies, clock, new MendingPauses(clock))),
                 signals);
         if (log.failure().isEmpty()) { // after a failure the loss is not known yet
             storage.acceptLoss(log);
@@ -313,13 +322,11 @@ public final class Storage implements AutoCloseable {
         }
     }
 
-    /** Reopens or repairs the log. After any failure the next check repeats all steps. */
+    /** Reopens or repairs the log. After any failure a later check repeats all steps. */
     private void mend(Files opened) {
         SegmentedLog failed = opened.log();
         try {
-            if (!failed.isRepairable()) {
-                failed.reopen();
-            } else if (!repair(opened)) {
+            if (!(failed.isRepairable() ? repair(opened) : reopen(opened))) {
                 return;
             }
             identity.update(UnaryOperator.identity()); // writes only after a failed write
@@ -336,6 +343,15 @@ public final class Storage implements AutoCloseable {
         signals.changes().accept(new StorageChange(false));
     }
 
+    /** @return false during a pause */
+    private static boolean reopen(Files opened) {
+        boolean isDue = opened.pauses().mayReopen();
+        if (isDue) {
+            opened.log().reopen();
+        }
+        return isDue;
+    }
+
     /** @return whether the log was repaired */
     private boolean repair(Files opened) {
         long now = opened.clock().nowMs();
@@ -344,6 +360,14 @@ public final class Storage implements AutoCloseable {
         }
         repairDueMs = now + 2 * opened.timeoutMs();
         Identity known = identity.load();
+        RepairSource source = (from, previousEpoch) -> copied(opened, known, from, previousEpoch);
+        long segment = opened.log()
+                .failure()
+                .map(found -> found.damagedSegment().orElse(-1))
+                .orElse(-1L);
+        if (!opened.pauses().mayRepair(segment, source)) {
+            return false;
+        }
         long below = Math.max(known.committed(), committed.get());
         long incarnation = opened.log().incarnation();
         try {
@@ -351,7 +375,7 @@ public final class Storage implements AutoCloseable {
                     .repair(
                             below,
                             () -> identity.update(Identity::incomplete),
-                            (from, previousEpoch) -> copied(opened, known, from, previousEpoch));
+                            opened.pauses().watching(source));
         } catch (IOException e) {
             if (!e.getMessage().equals(unrepaired)) {
                 unrepaired = e.getMessage();

@@ -10,6 +10,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Progress;
+import io.replicatedlog.runtime.RetryPause;
 import io.replicatedlog.runtime.WakeableTask;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +41,8 @@ public final class NamedStreams {
     /** The time for which appends without a condition wait for an index that is being built. */
     private static final long PATIENCE_MS = 2_000;
 
+    private static final long MAX_WARNING_PAUSE_MS = 30 * 60_000;
+
     private final Source source;
     private final Log log;
     private final SortedStore store;
@@ -58,8 +61,8 @@ public final class NamedStreams {
 
     private volatile boolean isClosed;
 
-    /** The last failure of a task that was logged. */
-    private volatile String failure = "";
+    /** Spaces out the warnings about failed tasks. */
+    private final RetryPause warnings;
 
     /**
      * The log whose streams these are.
@@ -83,6 +86,7 @@ public final class NamedStreams {
         this.log = source.log();
         this.store = store;
         this.clock = clock;
+        this.warnings = new RetryPause(clock, 0, MAX_WARNING_PAUSE_MS);
         WaitingReaders readers = source.readers();
         this.index = new StreamIndex(
                 log,
@@ -90,6 +94,7 @@ public final class NamedStreams {
                 source.logId(),
                 store,
                 limits,
+                clock,
                 (name, offset) -> readers.reached(name, offset + 1));
         this.sweeps = new IndexSweeps(log, index, store, limits, clock);
         this.extending = new WakeableTask(executor, () -> {
@@ -140,23 +145,20 @@ public final class NamedStreams {
         } catch (IndexBehindException e) {
             LOG.log(FINE, "The index of streams is behind", e);
         } catch (StorageException | DamagedStoreException e) {
-            boolean isNew = !isClosed && !failure.equals(e.getMessage());
-            failure = e.getMessage();
-            LOG.log(isNew ? WARNING : FINE, () -> "The index of streams is not up to date: " + e.getMessage());
+            boolean isLogged = !isClosed && warnings.tryAttempt();
+            LOG.log(isLogged ? WARNING : FINE, () -> "The index of streams is not up to date: " + e.getMessage());
         }
     }
 
     /**
-     * Brings the index up to date, if that takes a moment only. Call it before entries are trimmed: otherwise a reader of a
-     * quiet stream could not be told later that it has missed nothing.
+     * Brings the index up to date, if that takes a moment only, and makes it durable. Call it before entries are trimmed:
+     * otherwise a reader of a quiet stream could not be told later that it has missed nothing.
      */
     public void beforeTrim() {
         if (source.committedEnd() - index.announced() <= FEW_ENTRIES) {
-            attempt(() -> {
-                index.catchUp();
-                index.save();
-            });
+            attempt(index::catchUp);
         }
+        attempt(index::force);
     }
 
     /** One stream, to read or follow it. An unknown stream is empty. */
@@ -229,6 +231,11 @@ public final class NamedStreams {
         if (index.state().filter(state -> state.sweptTo() < start).isPresent()) {
             attempt(() -> index.sweep(start));
         }
+    }
+
+    /** Returns whether the index cannot be saved or read, or waits to be built again. Does not wait. */
+    public boolean isIndexFailing() {
+        return index.isFailing();
     }
 
     /** The number of names in the index. Until a sweep, it includes streams whose entries are all trimmed. */

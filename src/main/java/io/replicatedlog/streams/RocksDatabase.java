@@ -35,7 +35,7 @@ final class RocksDatabase {
     private final BloomFilter filter = new BloomFilter(FILTER_BITS_PER_KEY);
     private final Options options = new Options();
 
-    /** Writes are not forced: they survive the end of the process, and the log has them in any case. */
+    /** Writes survive the end of the process. The log has them in any case, so they are forced only before a trim. */
     private final WriteOptions unforced = new WriteOptions();
 
     private final CompactRangeOptions compaction = new CompactRangeOptions();
@@ -63,7 +63,7 @@ final class RocksDatabase {
 
     /** @param isWritable if false, opening needs no space on the disk */
     static RocksDatabase open(Path folder, boolean isNew, boolean isWritable) throws IOException, RocksDBException {
-        RocksLibrary.load(folder);
+        RocksLibrary.OF_PROCESS.load(folder);
         RocksDatabase database = new RocksDatabase(isNew, isWritable);
         try {
             database.db = isWritable

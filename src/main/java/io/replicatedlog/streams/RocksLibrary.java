@@ -2,44 +2,90 @@ package io.replicatedlog.streams;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.RetryPause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 
-/** Loads the native library of RocksDB, which must be in a file for that moment. Thread-safe. */
+/**
+ * Loads the native library of RocksDB, which must be in a file for that moment. Each attempt writes that file, so failures
+ * are remembered. Thread-safe.
+ */
 final class RocksLibrary {
 
     private static final Logger LOG = Logger.getLogger(RocksLibrary.class.getName());
 
-    private static boolean isLoaded;
+    private static final long MAX_PAUSE_MS = 30 * 60_000;
 
-    private RocksLibrary() {}
+    static final RocksLibrary OF_PROCESS = new RocksLibrary(RocksLibrary::unpackAndLoad, Clock.SYSTEM);
 
-    /** @param fallback a directory to use if the system's temporary one is read-only, or allows no programs */
-    static synchronized void load(Path fallback) throws IOException {
-        StringBuilder failures = new StringBuilder();
-        for (Path directory : List.of(Path.of(System.getProperty("java.io.tmpdir")), fallback)) {
-            try {
-                if (!isLoaded) {
-                    loadFrom(Files.createTempDirectory(directory, "rocksdb"));
-                    isLoaded = true;
-                }
-                return;
-            } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
-                failures.append("; in ").append(directory).append(": ").append(e);
+    private final Loader loader;
+    private final RetryPause pause;
+
+    /** The last failure in each directory. */
+    private final Map<Path, Throwable> failures = new LinkedHashMap<>();
+
+    private boolean isLoaded;
+
+    /** Loads the library from a new file below a directory. */
+    interface Loader {
+        void loadFrom(Path directory) throws IOException;
+    }
+
+    RocksLibrary(Loader loader, Clock clock) {
+        this.loader = loader;
+        this.pause = new RetryPause(clock, 0, MAX_PAUSE_MS);
+    }
+
+    /**
+     * Tries the system's temporary directory, then the server's own. A directory from which the system has refused the
+     * library is not tried again; one that could not be written is, after a pause.
+     *
+     * @param fallback the last directory to try
+     */
+    synchronized void load(Path fallback) throws IOException {
+        if (!isLoaded && pause.isOver()) {
+            isLoaded = Stream.concat(
+                            Stream.of("java.io.tmpdir", "server.output.dir")
+                                    .map(System::getProperty)
+                                    .filter(Objects::nonNull)
+                                    .map(Path::of),
+                            Stream.of(fallback))
+                    .filter(directory -> !(failures.get(directory) instanceof UnsatisfiedLinkError))
+                    .anyMatch(this::loadsFrom);
+            if (!isLoaded) {
+                pause.failed();
             }
         }
-        throw new IOException("the native library of RocksDB cannot be loaded" + failures);
+        if (!isLoaded) {
+            throw new IOException(
+                    "the native library of RocksDB cannot be loaded; it needs a writable directory that is"
+                            + " not mounted noexec, and then a restart. Tried: " + failures);
+        }
+    }
+
+    private boolean loadsFrom(Path directory) {
+        try {
+            loader.loadFrom(directory);
+            return true;
+        } catch (IOException | RuntimeException | UnsatisfiedLinkError e) {
+            failures.put(directory, e);
+            return false;
+        }
     }
 
     /** Deletes the file at once, so that a killed process leaves none. */
-    private static void loadFrom(Path directory) throws IOException {
+    private static void unpackAndLoad(Path parent) throws IOException {
+        Path directory = Files.createTempDirectory(parent, "rocksdb");
         try {
             NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
             RocksDB.loadLibrary();

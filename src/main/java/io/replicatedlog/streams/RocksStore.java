@@ -47,6 +47,9 @@ public final class RocksStore implements SortedStore {
     /** RocksDB's number of the last write. Files that are opened again must have that write. */
     private volatile long written;
 
+    /** The number of the last write that is known to be durable. */
+    private volatile long forced;
+
     private volatile boolean isClosed;
 
     private interface Call<T> {
@@ -106,6 +109,18 @@ public final class RocksStore implements SortedStore {
     }
 
     @Override
+    public void force() {
+        long last = written;
+        if (last > forced) {
+            call(true, database -> {
+                database.db().syncWal();
+                return null;
+            });
+            forced = last;
+        }
+    }
+
+    @Override
     public void compact() {
         File[] files = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
         if (folder.toFile().getUsableSpace()
@@ -128,6 +143,7 @@ public final class RocksStore implements SortedStore {
             Files.deleteIfExists(folder.resolve("CURRENT"));
             RocksLibrary.delete(folder);
             written = 0;
+            forced = 0;
             for (Path file : former) {
                 Files.delete(file);
             }

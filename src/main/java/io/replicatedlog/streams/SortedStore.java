@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 
 /**
- * A sorted key-value store for derived data. After a crash it may lack the last writes, but has no part of a write. Keys
+ * A sorted key-value store for derived data. After a crash it may lack the writes since the last {@link #force}, but has no part of a write. Keys
  * are ASCII.
  *
  * <p>Thread-safe for one writer and any number of readers. Every method may throw a {@link DamagedStoreException}, or a
@@ -20,6 +20,9 @@ public interface SortedStore {
 
     /** Applies all changes or none. An empty value deletes its key. */
     void write(Map<String, byte[]> changes);
+
+    /** Makes all earlier writes durable. Costs nothing if they are. */
+    default void force() {}
 
     /** Deletes everything, also in a damaged store. */
     void clear();

@@ -5,6 +5,8 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.RetryPause;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -37,6 +39,10 @@ final class StreamIndex {
     private static final long SAVE_BYTES = 256L << 20;
 
     private static final int SWEEP_STEP_VALUES = 2_000;
+
+    /** The longest pause before an index that is damaged again and again is built once more. */
+    private static final long MAX_REBUILD_PAUSE_MS = 30 * 60_000;
+
     private static final UUID NO_LOG = new UUID(0, 0);
 
     private final Log log;
@@ -46,6 +52,7 @@ final class StreamIndex {
     private final StreamRuns runs;
     private final IndexLimits limits;
     private final ObjLongConsumer<String> arrivals;
+    private final RetryPause rebuilds;
 
     /** Fair, so that a request does not wait for all steps of another thread. */
     private final Lock changing = new ReentrantLock(true);
@@ -77,11 +84,13 @@ final class StreamIndex {
             Supplier<Optional<UUID>> logId,
             SortedStore store,
             IndexLimits limits,
+            Clock clock,
             ObjLongConsumer<String> arrivals) {
         this.log = log;
         this.committedEnd = committedEnd;
         this.logId = logId;
-        this.store = new BufferedStore(store);
+        this.store = new BufferedStore(store, clock);
+        this.rebuilds = new RetryPause(clock, 0, MAX_REBUILD_PAUSE_MS);
         this.runs = new StreamRuns(this.store, limits.runOffsets());
         this.limits = limits;
         this.arrivals = arrivals;
@@ -91,6 +100,11 @@ final class StreamIndex {
     Optional<IndexState> state() {
         return Optional.ofNullable(state)
                 .filter(now -> !isDamaged && logId.get().orElse(now.logId()).equals(now.logId()));
+    }
+
+    /** Returns whether the store is damaged, or cannot be read or written. Does not wait. */
+    boolean isFailing() {
+        return isDamaged || store.isFailing();
     }
 
     /** Readers that wait for an entry below this offset have been woken. */
@@ -184,6 +198,10 @@ final class StreamIndex {
     }
 
     private void startOver() {
+        if (isDamaged && !rebuilds.isOver()) {
+            throw StorageException.failed(
+                    "The index of streams is built again after a pause", new IOException("it was damaged repeatedly"));
+        }
         UUID id = logId.get().orElse(NO_LOG);
         long start = log.start();
         IndexState empty = new IndexState(id, start, log.epochBefore(start), start, start, 0);
@@ -203,6 +221,7 @@ final class StreamIndex {
     private boolean damaged(DamagedStoreException damage) {
         if (!isDamaged) {
             LOG.warning("The index of streams is damaged, and is built again from the log: " + damage.getMessage());
+            rebuilds.failed();
         }
         isDamaged = true;
         return true;
@@ -245,6 +264,21 @@ final class StreamIndex {
             if (state().filter(now -> unsavedBytes >= (now.streams() > 0 ? 1 : SAVE_BYTES))
                     .isPresent()) {
                 trySave();
+            }
+        } catch (DamagedStoreException e) {
+            damaged(e);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** As {@link #save}, and makes the store durable. */
+    void force() {
+        changing.lock();
+        try {
+            save();
+            if (unwritable == null && !isDamaged) {
+                store.force();
             }
         } catch (DamagedStoreException e) {
             damaged(e);

@@ -41,6 +41,8 @@ public final class SimulatedDisk implements Disk {
 
     private long reservedByOthers;
     private long forces;
+    private long writtenBytes;
+    private long readBytes;
 
     public SimulatedDisk() {
         this(Long.MAX_VALUE / 2);
@@ -129,6 +131,16 @@ public final class SimulatedDisk implements Disk {
         return forces;
     }
 
+    /** The bytes of all writes so far, also of those that failed. */
+    public synchronized long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /** The bytes that were read from open files so far. */
+    public synchronized long readBytes() {
+        return readBytes;
+    }
+
     /** The content of a file as processes see it. */
     public synchronized byte[] content(String name) {
         return files.get(name).seen().clone();
@@ -182,6 +194,7 @@ public final class SimulatedDisk implements Disk {
     public void replace(String name, byte[] content) throws IOException {
         passForce();
         synchronized (this) {
+            writtenBytes += content.length;
             change();
             failIfForcesFail();
             if (replacingNeedsSpace && content.length > usableBytes()) {
@@ -295,6 +308,7 @@ public final class SimulatedDisk implements Disk {
                 if (position + into.remaining() > content.seen().length) {
                     throw new EOFException("the simulated file ends");
                 }
+                readBytes += into.remaining();
                 into.put(content.seen(), (int) position, into.remaining());
             }
         }
@@ -302,6 +316,7 @@ public final class SimulatedDisk implements Disk {
         @Override
         public void write(long position, ByteBuffer from) throws IOException {
             synchronized (SimulatedDisk.this) {
+                writtenBytes += from.remaining();
                 change();
                 int end = (int) position + from.remaining();
                 long more = Math.max(0, end - content.seen().length);

@@ -31,6 +31,18 @@ final class Cluster {
         retention = run.kind.isTrimmed() && run.random.nextInt(3) == 0
                 ? retention(run.random)
                 : new Retention.Limits(OptionalLong.empty(), OptionalLong.empty());
+        createNodes(count);
+    }
+
+    /** Creates this many nodes, all of which create the log. */
+    Cluster(Run run, int count, Retention.Limits retention) {
+        this.run = run;
+        this.founders = count;
+        this.retention = retention;
+        createNodes(count);
+    }
+
+    private void createNodes(int count) {
         for (int number = 1; number <= count; number++) {
             nodes.add(new Node("node" + number, this, run));
         }

@@ -13,8 +13,6 @@ import java.util.Optional;
 /** The invariants of the quorum: a primary counts a member out soon if that member is down, and late if it is slow. */
 final class HeartbeatInvariants {
 
-    static final int PERIOD_MS = 50;
-
     private final Node node;
     private final Run run;
 
@@ -68,7 +66,7 @@ final class HeartbeatInvariants {
             if (confirms && !node.machine.wasPausedSince(answeredMs)) {
                 run.invariants.check(() -> assertThat(run.time.nowMs() - answeredMs)
                         .as("the time until %s confirms that %s is down", node, member)
-                        .isEqualTo(PERIOD_MS / 3));
+                        .isEqualTo(run.pace.heartbeatMs() / 3));
             }
             if (node.process().heartbeats().health(member.member) == Health.UNHEALTHY) {
                 run.invariants.check(() -> assertThat(sinceHeartbeat)

@@ -25,6 +25,8 @@ final class Invariants {
     /** Counts the logs that have replaced each other. */
     private int log;
 
+    private boolean isSkipping;
+
     Invariants(VirtualTime time) {
         this.time = time;
     }
@@ -60,6 +62,11 @@ final class Invariants {
         };
     }
 
+    /** Skips all further checks, whose reads and time would spoil a measurement. */
+    void skip() {
+        isSkipping = true;
+    }
+
     void startNewLog() {
         log++;
         knownCommitted = 0;
@@ -71,6 +78,9 @@ final class Invariants {
      * later check reads the repaired log.
      */
     void check(Runnable assertions) {
+        if (isSkipping) {
+            return;
+        }
         try {
             assertions.run();
         } catch (StorageException e) {

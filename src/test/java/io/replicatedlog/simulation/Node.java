@@ -6,14 +6,13 @@ import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.storage.Identity;
+import io.replicatedlog.streams.FaultyStore;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 
 /** A node of the product, {@link ReplicatedLogNode}, on a machine that can fail. */
 final class Node {
-
-    private static final long STORAGE_CHECK_MS = 40;
 
     final Member member;
     final Machine machine;
@@ -60,7 +59,7 @@ final class Node {
             return;
         }
         machine.start();
-        machine.every(STORAGE_CHECK_MS, disk::checkStorage);
+        machine.every(run.pace.storageCheckMs(), disk::checkStorage);
         machine.execute(machine.incarnation(), process::start);
         disk.checkFilesIfDamaged();
     }
@@ -168,6 +167,10 @@ final class Node {
     /** The parts of the product. */
     ReplicatedLogNode process() {
         return process;
+    }
+
+    FaultyStore streamIndex() {
+        return factory.streamIndex;
     }
 
     boolean isUp() {

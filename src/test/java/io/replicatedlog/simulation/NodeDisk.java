@@ -18,7 +18,6 @@ final class NodeDisk {
 
     private static final long CAPACITY_BYTES = 1_000_000;
     private static final long RESERVE_BYTES = 2_000;
-    private static final int TIMEOUT_MS = 200;
 
     private final Machine machine;
     private final Run run;
@@ -79,7 +78,8 @@ final class NodeDisk {
 
     /** Draws the size of a segment, which may change with each start. */
     private Storage.Bounds bounds() {
-        return new Storage.Bounds(new SegmentedLog.Limits(500 + run.random.nextInt(2_000), RESERVE_BYTES), TIMEOUT_MS);
+        return new Storage.Bounds(
+                new SegmentedLog.Limits(500 + run.random.nextInt(2_000), RESERVE_BYTES), run.pace.diskTimeoutMs());
     }
 
     /** Forgets the storage, because the process has ended. */
@@ -104,6 +104,10 @@ final class NodeDisk {
         if (!run.isHealed() && machine.isUp() && storage.failure().isPresent() && run.random.nextInt(4) == 0) {
             storage.check();
         }
+    }
+
+    SimulatedDisk files() {
+        return files;
     }
 
     Liveness liveness() {
@@ -233,7 +237,7 @@ final class NodeDisk {
     /** Lets all calls to the disk wait. The node reports the hang after a time-out. */
     void hang(long forMs) {
         hangsUntilMs = Math.max(hangsUntilMs, run.time.nowMs() + forMs);
-        machine.after(TIMEOUT_MS, this::reportHang);
+        machine.after(run.pace.diskTimeoutMs(), this::reportHang);
         machine.after(hangsMs(), this::reportHang);
         run.count(Fault.DISK_HANGS);
     }

@@ -31,15 +31,12 @@ import java.util.stream.Collectors;
 /** Creates the {@link ReplicatedLogNode} of a node, and connects it with the simulated machine and network. */
 final class NodeFactory {
 
-    private static final long KEYS_MS = 40;
-    private static final long RETENTION_MS = 100;
-
     private static final IndexLimits INDEX = new IndexLimits(4, 50, Long.MAX_VALUE, 5, 200);
 
+    final FaultyStore streamIndex = new FaultyStore();
     private final Node node;
     private final Cluster cluster;
     private final Run run;
-    private final FaultyStore streamIndex = new FaultyStore();
     private boolean isRecoveryPermitted;
     private boolean isUpgraded;
 
@@ -73,8 +70,8 @@ final class NodeFactory {
                         run.random,
                         () -> new UUID(0, run.random.nextLong()),
                         0,
-                        KEYS_MS,
-                        RETENTION_MS),
+                        run.pace.keysMs(),
+                        run.pace.retentionMs()),
                 Tracing.none(),
                 new ReplicatedLogNode.Listener() {});
     }
@@ -93,14 +90,14 @@ final class NodeFactory {
             settings.put("APP_MODE", "SECONDARY");
         }
         settings.put("replicatedlog.storage", run.kind.isInMemory() ? "memory" : "file");
-        settings.put("replicatedlog.election-timeout-ms", run.kind.electionTimeoutMs());
+        settings.put("replicatedlog.election-timeout-ms", run.pace.electionTimeoutMs());
         settings.put("REQUEST_TIMEOUT_MILLISECONDS", Wire.CALL_TIMEOUT_MS);
-        settings.put("HEALTHCHECK_PERIOD_MILLISECOND", HeartbeatInvariants.PERIOD_MS);
+        settings.put("HEALTHCHECK_PERIOD_MILLISECOND", run.pace.heartbeatMs());
         settings.put("replicatedlog.max-batch-entries", 8);
         settings.put("replicatedlog.max-batch-bytes", 300 + run.random.nextInt(700));
         settings.put("replicatedlog.max-held-back-entries", run.random.nextInt(20));
-        settings.put("replicatedlog.backoff-base-ms", 10);
-        settings.put("replicatedlog.backoff-cap-ms", 200);
+        settings.put("replicatedlog.backoff-base-ms", run.pace.backoffBaseMs());
+        settings.put("replicatedlog.backoff-cap-ms", run.pace.backoffCapMs());
         settings.put("replicatedlog.idempotency-entries", 20); // so low that clients often repeat a forgotten key
         settings.put("replicatedlog.idempotency-ms", Integer.MAX_VALUE);
         // A node may start as an earlier release, until one of its restarts.

@@ -12,6 +12,7 @@ final class Run {
     static final long MAX_FAULT_MS = 400;
 
     final Kind kind;
+    final Pace pace;
 
     /** The source of all randomness, so that a seed repeats the run. */
     final Random random;
@@ -26,7 +27,12 @@ final class Run {
     private boolean isHealed;
 
     Run(Kind kind, Random random) {
+        this(kind, Pace.hurried(kind), random);
+    }
+
+    Run(Kind kind, Pace pace, Random random) {
         this.kind = kind;
+        this.pace = pace;
         this.random = random;
     }
 

@@ -14,11 +14,34 @@ public final class FaultyStore implements SortedStore {
     private final List<Map<String, byte[]>> writes = new ArrayList<>();
     private boolean isDamaged;
     private boolean isFull;
+    private boolean isUnreadable;
+    private boolean staysDamaged;
+    private int forcedWrites;
+    private long failedCalls;
 
     public void loseLastWrites(int count) {
         writes.subList(Math.max(0, writes.size() - count), writes.size()).clear();
         values.clear();
         writes.forEach(values::write);
+    }
+
+    /** Loses all writes that were not forced, as a power cut may. */
+    void loseUnforcedWrites() {
+        loseLastWrites(writes.size() - forcedWrites);
+    }
+
+    /** Damages the store again after each {@link #clear}, as a bad disk does. */
+    public void setAlwaysDamaged(boolean always) {
+        staysDamaged = always;
+        isDamaged |= always;
+    }
+
+    public void setUnreadable(boolean unreadable) {
+        isUnreadable = unreadable;
+    }
+
+    public long failedCalls() {
+        return failedCalls;
     }
 
     public void damage() {
@@ -49,6 +72,7 @@ public final class FaultyStore implements SortedStore {
     public void write(Map<String, byte[]> changes) {
         requireIntact();
         if (isFull) {
+            failedCalls++;
             throw StorageException.failed("Cannot write", new IOException("no space"));
         }
         writes.add(Map.copyOf(changes));
@@ -56,14 +80,25 @@ public final class FaultyStore implements SortedStore {
     }
 
     @Override
+    public void force() {
+        forcedWrites = writes.size();
+    }
+
+    @Override
     public void clear() {
-        isDamaged = false;
+        isDamaged = staysDamaged;
+        forcedWrites = 0;
         writes.clear();
         values.clear();
     }
 
     private void requireIntact() {
+        if (isUnreadable) {
+            failedCalls++;
+            throw StorageException.failed("Cannot read", new IOException("too many open files: " + failedCalls));
+        }
         if (isDamaged) {
+            failedCalls++;
             throw new DamagedStoreException("checksum mismatch");
         }
     }

@@ -79,6 +79,21 @@ class NamedStreamsTest {
     }
 
     @Test
+    void shouldTellAReaderOfAQuietStreamThatItMissedNothingAfterATrimAndAPowerCut() {
+        FaultyStore store = new FaultyStore();
+        append("quiet", "busy", "busy", "busy");
+        committed.raise(4);
+        SampleStreams.of(log, node.readers, store).beforeTrim();
+        log.trim(3);
+
+        store.loseUnforcedWrites();
+
+        NamedStreams restarted = SampleStreams.of(log, node.readers, store);
+        assertThat(restarted.named("quiet").page(1, 9, Long.MAX_VALUE).entries())
+                .isEmpty();
+    }
+
+    @Test
     void shouldSayThatAStreamIsNotWholeInEveryKindOfRead() {
         append("half", "whole", "half");
         committed.raise(3);

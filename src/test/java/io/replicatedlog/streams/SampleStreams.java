@@ -20,17 +20,25 @@ public final class SampleStreams {
     }
 
     public static NamedStreams of(Log log, CommittedOffset committed, IndexLimits limits) {
-        return of(log, new WaitingReaders(MOST, new ReadableEnd(log, committed)::end, Runnable::run), limits);
+        return of(
+                log,
+                new WaitingReaders(MOST, new ReadableEnd(log, committed)::end, Runnable::run),
+                new MemoryStore(),
+                limits);
     }
 
     public static NamedStreams of(Log log, WaitingReaders readers) {
-        return of(log, readers, IndexLimits.DEFAULT);
+        return of(log, readers, new MemoryStore());
     }
 
-    private static NamedStreams of(Log log, WaitingReaders readers, IndexLimits limits) {
+    static NamedStreams of(Log log, WaitingReaders readers, SortedStore store) {
+        return of(log, readers, store, IndexLimits.DEFAULT);
+    }
+
+    private static NamedStreams of(Log log, WaitingReaders readers, SortedStore store, IndexLimits limits) {
         return new NamedStreams(
                 new NamedStreams.Source(log, readers, () -> Optional.of(new UUID(1, 1)), () -> true),
-                new MemoryStore(),
+                store,
                 limits,
                 new ManualTime(),
                 Runnable::run);

@@ -10,6 +10,7 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.runtime.ManualTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -29,12 +30,14 @@ import org.junit.jupiter.api.Test;
 class StreamIndexTest {
 
     private static final int STREAMS = 12;
+    private static final long LONGER_THAN_ANY_PAUSE_MS = 3_600_000;
     private static final IndexLimits LIMITS = new IndexLimits(3, 5, 1_000, 1, 0);
 
     /** One node: its log, its index, and what the index must say. */
     private static final class Model {
         private final Random random;
         private final Log log = new InMemoryLog(1 << 20);
+        private final ManualTime time = new ManualTime();
         private final FaultyStore store = new FaultyStore();
         private final List<Long> arrived = new ArrayList<>();
 
@@ -54,10 +57,11 @@ class StreamIndexTest {
 
         private void open() {
             index = new StreamIndex(
-                    log, () -> committed, () -> Optional.of(id), store, LIMITS, (name, at) -> arrived.add(at));
+                    log, () -> committed, () -> Optional.of(id), store, LIMITS, time, (name, at) -> arrived.add(at));
         }
 
         private void step() {
+            time.advance(LONGER_THAN_ANY_PAUSE_MS);
             switch (random.nextInt(16)) {
                 case 0 -> truncate();
                 case 1 -> log.trim(random.nextLong(log.start(), committed + 1));
@@ -216,8 +220,11 @@ class StreamIndexTest {
                 .toArray(String[]::new));
 
         assertThatThrownBy(() -> node.commit("s1")).isInstanceOf(StorageException.class);
+        assertThat(node.index.isFailing()).isTrue();
         node.store.setFull(false);
+        node.time.advance(1_000);
         node.check();
+        assertThat(node.index.isFailing()).isFalse();
     }
 
     @Test

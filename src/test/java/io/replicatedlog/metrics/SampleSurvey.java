@@ -1,0 +1,26 @@
+package io.replicatedlog.metrics;
+
+import io.replicatedlog.log.StorageException;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.streams.NamedStreams;
+
+/** The survey of consumers, as a task for tests in other packages. */
+public final class SampleSurvey implements Runnable {
+
+    public static final long PERIOD_MS = ConsumerGauges.PERIOD_MS;
+
+    private final ConsumerSurvey survey;
+
+    public SampleSurvey(NamedStreams streams, Clock clock) {
+        survey = new ConsumerSurvey(streams, clock);
+    }
+
+    @Override
+    public void run() {
+        try {
+            survey.run();
+        } catch (StorageException e) {
+            // As in the product: the next survey tries again.
+        }
+    }
+}
