@@ -14,7 +14,7 @@ services:
     image: ${PROMETHEUS_IMAGE:-docker.io/prom/prometheus:v3.5.0}
     volumes:
       - ./monitoring/prometheus.yaml:/etc/prometheus/prometheus.yml:ro
-      - ./monitoring/alerts.yaml:/etc/prometheus/alerts.yml:ro
+      - ./monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro
     ports: ["${BIND:-127.0.0.1}:${PROMETHEUS_PORT:-9090}:9090"]
 
   grafana:

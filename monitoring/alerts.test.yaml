@@ -78,3 +78,42 @@ tests:
       - expr: count by (consumer) (ALERTS{alertname="ReplicatedLogConsumerFallsBehind", alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{consumer="billing"}', value: 1}]
+
+  - name: the index of streams fails for good on one node, and briefly on another
+    interval: 15s
+    input_series:
+      - {series: 'replicatedlog_stream_index_failing{instance="n1"}', values: 0 1x39}
+      - {series: 'replicatedlog_stream_index_failing{instance="n2"}', values: 0x30 1x9}
+      - {series: 'replicatedlog_stream_index_failing{instance="n3"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogStreamIndexFailing", alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{instance="n1"}', value: 1}]
+
+  - name: tokens keep being refused, or were refused once, or are missing
+    interval: 1m
+    input_series:
+      - {series: 'replicatedlog_refused_requests_total{job="log", instance="n1", reason="missing-token"}', values: 0+9x30}
+      - {series: 'replicatedlog_refused_requests_total{job="log", instance="n1", reason="expired-token"}', values: 0+1x30}
+      - {series: 'replicatedlog_refused_requests_total{job="log", instance="n2", reason="expired-token"}', values: 0+1x30}
+      - {series: 'replicatedlog_refused_requests_total{job="log", instance="n1", reason="keys-unavailable"}', values: 0x4 1x4 2x4 3x4 4x4 5x5}
+      - {series: 'replicatedlog_refused_requests_total{job="log", instance="n1", reason="invalid-token"}', values: 0x4 1x25}
+      - {series: 'replicatedlog_refused_requests_total{job="log", instance="n1", reason="missing-role"}', values: 7x30}
+    promql_expr_test:
+      - expr: count by (reason) (max_over_time(ALERTS{alertname="ReplicatedLogTokensRefused", alertstate="firing"}[30m]))
+        eval_time: 30m
+        exp_samples: [{labels: '{reason="expired-token"}', value: 1}, {labels: '{reason="keys-unavailable"}', value: 1}]
+
+  - name: events are refused for the first time, once more, or were refused long ago
+    interval: 1m
+    input_series:
+      - {series: 'up{job="log", instance="n1"}', values: 1x40}
+      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="n1", problem="first"}', values: _x35 1x5}
+      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="n1", problem="again"}', values: 3x34 4x5}
+      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="n1", problem="old"}', values: 3x40}
+      - {series: 'up{job="log", instance="new-target"}', values: _x35 1x5}
+      - {series: 'replicatedlog_ingest_refused_total{job="log", instance="new-target", problem="before-the-first-scrape"}', values: _x35 3x5}
+    promql_expr_test:
+      - expr: count by (problem) (ALERTS{alertname="ReplicatedLogIngestRefused", alertstate="firing"})
+        eval_time: 40m
+        exp_samples: [{labels: '{problem="first"}', value: 1}, {labels: '{problem="again"}', value: 1}]

@@ -130,6 +130,36 @@ groups:
           summary: "{{ $labels.instance }} answers appends with {{ $labels.status }}"
           description: "docs/api.md#errors says what each status means"
 
+      # Senders drop events after most refusals, so one is enough. A counter appears with its first refusal, which increase() misses.
+      - alert: ReplicatedLogIngestRefused
+        expr: >-
+          sum by (namespace, job, problem) (
+            increase(replicatedlog_ingest_refused_total[15m]) > 0
+            or (replicatedlog_ingest_refused_total > 0 unless last_over_time(replicatedlog_ingest_refused_total[15m] offset 15m))
+            and on (namespace, job, instance) up offset 15m
+          )
+        labels: {severity: warning}
+        annotations:
+          summary: "Events were refused with {{ $labels.problem }}; their sender may have dropped them"
+          description: "The log file of the node names the path and the cause, after 'Refused events': docs/collect-events.md"
+
+      # Browsers and scanners come without a token all the time. A single refusal stays in the range for less than the waiting time.
+      - alert: ReplicatedLogTokensRefused
+        expr: sum by (namespace, job, reason) (increase(replicatedlog_refused_requests_total{reason!="missing-token"}[10m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests keep being refused: {{ $labels.reason }}"
+          description: "Renew the client's token, or give it the role. For keys-unavailable, check the issuer's key URL: docs/security.md"
+
+      - alert: ReplicatedLogStreamIndexFailing
+        expr: replicatedlog_stream_index_failing == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot save or read its index of streams"
+          description: "No message is lost, but requests for streams fail, or will soon. The log file has the cause: docs/operations.md#alarms"
+
       - alert: ReplicatedLogCertificateExpires
         expr: replicatedlog_certificate_remaining_seconds < 14 * 24 * 3600
         for: 10m
