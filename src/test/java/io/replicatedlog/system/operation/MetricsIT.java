@@ -97,7 +97,7 @@ class MetricsIT {
         assertThat(metrics.series())
                 .allMatch(
                         series -> series.matches(
-                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|w|secondary|outcome|le|consumer|owner)=\"[^\"]*\",?)*}"));
+                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner)=\"[^\"]*\",?)*}"));
     }
 
     @ParameterizedTest
