@@ -59,6 +59,9 @@ class SecondaryAppends {
     private RequestBodies bodies;
 
     @Inject
+    private BodyFormats formats;
+
+    @Inject
     private Leadership leadership;
 
     @Inject
@@ -88,7 +91,7 @@ class SecondaryAppends {
         Map<String, List<String>> headers = Forwarder.passedOn(request.headers(), FORWARDED_HEADERS);
         Optional<String> members = query == null
                         && !headers.containsKey(TRACE)
-                        && request.headers().getMediaType().isCompatible(MediaType.APPLICATION_JSON_TYPE)
+                        && formats.of(request.headers().getMediaType()) instanceof JsonFormat
                 ? request.asMembers()
                 : Optional.empty();
         List<String> authorization = headers.getOrDefault(HttpHeaders.AUTHORIZATION, List.of());
