@@ -39,6 +39,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.3</jackson.version>
+    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <h2.version>2.5.252</h2.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
@@ -54,7 +55,6 @@
     <assertj.version>3.27.7</assertj.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <testng-engine.version>1.0.6</testng-engine.version>
-    <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <selenium.version>4.52.0</selenium.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>

@@ -66,6 +66,12 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
+    <!-- The messages of OTLP, with protobuf. The runtime shows an application none of these packages. -->
+    <dependency>
+      <groupId>io.opentelemetry.proto</groupId>
+      <artifactId>opentelemetry-proto</artifactId>
+      <version>${opentelemetry-proto.version}</version>
+    </dependency>
     <!-- Stores the index of streams. The WAR has it as an overlay. -->
     <dependency>
       <groupId>org.rocksdb</groupId>
@@ -116,13 +122,6 @@
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-java</artifactId>
       <version>${selenium.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <!-- What a node sends to a collector of traces. -->
-    <dependency>
-      <groupId>io.opentelemetry.proto</groupId>
-      <artifactId>opentelemetry-proto</artifactId>
-      <version>${opentelemetry-proto.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -129,19 +129,16 @@ paths:
       description: >-
         The whole body is data, up to 16 MiB. JSON gives an entry for each value, and an array is split by one level. Other text
         gives one entry, unless it is nothing but JSON objects. A CloudEvent is stored in its structured form. A body that
-        will never be accepted gets 422, and any failure that may pass gets 503.
+        will never be accepted gets 422, and any failure that may pass gets 503. Only a request with WebHook-Request-Origin gets 415.
+        With headers=NAME,NAME in the query, these request headers are stored beside each event.
+      # "headers" is not listed: a Java client that OpenAPI Generator makes with a parameter of this name does not compile.
       parameters:
         - $ref: "#/components/parameters/stream"
-        - name: split
-          in: query
-          description: "lines: each line of a text is an entry"
-          schema: { type: string, enum: [lines] }
+        - $ref: "#/components/parameters/split"
+        - $ref: "#/components/parameters/invalid"
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/timeoutMs"
-        - name: timeout
-          in: query
-          description: Ignored; Kubernetes sends it
-          schema: { type: string }
+        - $ref: "#/components/parameters/timeout"
         - $ref: "#/components/parameters/Idempotency-Key"
       requestBody:
         required: true
@@ -167,8 +164,98 @@ paths:
               schema: { $ref: "#/components/schemas/Ingested" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
         "422": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
+    head:
+      tags: [Streams]
+      operationId: checkIngest
+      summary: Check the name of a stream and the token before sending events
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/split"
+        - $ref: "#/components/parameters/invalid"
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeoutMs"
+        - $ref: "#/components/parameters/timeout"
+      responses:
+        "200":
+          description: The name is valid, and the caller may store events
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+    options:
+      tags: [Streams]
+      operationId: allowWebhook
+      summary: Consent to a webhook of CloudEvents
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/split"
+        - $ref: "#/components/parameters/invalid"
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeoutMs"
+        - $ref: "#/components/parameters/timeout"
+        - name: WebHook-Request-Origin
+          in: header
+          description: The host name of the sender
+          schema: { type: string }
+      responses:
+        "200":
+          description: The sender may deliver events
+          headers:
+            WebHook-Allowed-Origin:
+              description: The value of WebHook-Request-Origin; absent without it
+              schema: { type: string }
+            WebHook-Allowed-Rate:
+              description: "*: no limit"
+              schema: { type: string }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+
+  /api/v1/ingest/{name}/v1/logs:
+    post:
+      tags: [Streams]
+      operationId: exportLogs
+      summary: Store the log records of OpenTelemetry
+      description: >-
+        OTLP/HTTP, up to 16 MiB. Each log record becomes an entry of JSON, with its resource and scope. An oversized record is
+        rejected alone, or shortened with invalid=keep.
+      parameters:
+        - $ref: "#/components/parameters/stream"
+        - $ref: "#/components/parameters/invalid"
+        - $ref: "#/components/parameters/w"
+        - $ref: "#/components/parameters/timeoutMs"
+        - $ref: "#/components/parameters/Idempotency-Key"
+      requestBody:
+        required: true
+        description: An ExportLogsServiceRequest
+        content:
+          application/json:
+            schema: { type: object }
+            examples:
+              one:
+                value: { resourceLogs: [{ scopeLogs: [{ logRecords: [{ body: { stringValue: paid } }] }] }] }
+          application/x-protobuf:
+            schema: { type: string, format: binary }
+      responses:
+        "200":
+          description: An ExportLogsServiceResponse, in the encoding of the request. All records are stored, except those that it rejects
+          headers:
+            Log-Id: { $ref: "#/components/headers/logId" }
+          content:
+            application/json:
+              schema: { type: object }
+            application/x-protobuf:
+              schema: { type: string, format: binary }
+        "400": { $ref: "#/components/responses/otlpFailure" }
+        "401": { $ref: "#/components/responses/otlpFailure" }
+        "403": { $ref: "#/components/responses/otlpFailure" }
+        "413": { $ref: "#/components/responses/otlpFailure" }
+        "415": { $ref: "#/components/responses/otlpFailure" }
+        "503": { $ref: "#/components/responses/otlpFailure" }
 
   /api/v1/messages:
     get:
@@ -860,6 +947,23 @@ components:
       description: "How many nodes must hold the messages: a number, majority (the default) or all. An append in JSON has it in its body"
       schema: { type: string }
       example: majority
+    split:
+      name: split
+      in: query
+      description: "lines: each line of a text is an entry"
+      schema: { type: string, enum: [lines] }
+    invalid:
+      name: invalid
+      in: query
+      description: >-
+        keep: stores a broken event as text, and shortens an oversized one. The default is the node's
+        replicatedlog.ingest-invalid
+      schema: { type: string, enum: [refuse, keep] }
+    timeout:
+      name: timeout
+      in: query
+      description: Ignored; Kubernetes sends it
+      schema: { type: string }
     timeoutMs:
       name: timeoutMs
       in: query
@@ -1056,6 +1160,13 @@ components:
                 done: true
                 members: ["http://node1:8080", "http://node2:8080", "http://node3:8080"]
                 learners: ["http://node4:8080"]
+    otlpFailure:
+      description: Refused, with a google.rpc.Status in the encoding of the request. Send it again only after 503
+      content:
+        application/json:
+          schema: { type: object }
+        application/x-protobuf:
+          schema: { type: string, format: binary }
     problem:
       description: >-
         Refused, with a problem document (RFC 9457): programs switch on type; detail says what to do; appended says
@@ -1194,6 +1305,8 @@ components:
         count: { type: integer, format: int32, description: The number of events, examples: [1] }
         w: { type: integer, format: int32 }
         acks: { type: integer, format: int32 }
+        keptAsText: { type: integer, format: int32, description: "With invalid=keep: the events that are not valid JSON" }
+        shortened: { type: integer, format: int32, description: "With invalid=keep: the events that exceeded the limit of a message" }
 
     Messages:
       type: object

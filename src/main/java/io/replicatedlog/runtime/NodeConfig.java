@@ -25,6 +25,7 @@ import java.util.OptionalInt;
  * @param access TLS and authentication
  * @param warmsUp whether this node sends requests to itself once it is ready
  * @param testingApi whether {@code /api/test} exists
+ * @param keepsInvalidEvents whether ingest stores broken and oversized events, unless a request says otherwise
  * @param bounds the limits of what is stored, sent and accepted
  */
 public record NodeConfig(
@@ -43,6 +44,7 @@ public record NodeConfig(
         Access access,
         boolean warmsUp,
         boolean testingApi,
+        boolean keepsInvalidEvents,
         Bounds bounds) {
 
     /**

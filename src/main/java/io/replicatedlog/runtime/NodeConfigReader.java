@@ -94,6 +94,7 @@ public final class NodeConfigReader {
                 access,
                 warmsUp(),
                 testingApi(),
+                keepsInvalidEvents(),
                 bounds(electionTimeoutMs, storage));
     }
 
@@ -403,6 +404,15 @@ public final class NodeConfigReader {
             throw new ConfigurationException(property, value, "on or off");
         }
         return value.equals("on");
+    }
+
+    private boolean keepsInvalidEvents() {
+        String property = "replicatedlog.ingest-invalid";
+        String value = value(property).orElse("refuse").strip();
+        if (!value.equals("refuse") && !value.equals("keep")) {
+            throw new ConfigurationException(property, value, "refuse or keep");
+        }
+        return value.equals("keep");
     }
 
     private boolean testingApi() {

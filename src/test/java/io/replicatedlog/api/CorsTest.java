@@ -15,7 +15,9 @@ class CorsTest {
 
     @Test
     void shouldAllowEveryMethodAndRequestHeaderAndExposeEveryResponseHeader() throws Exception {
-        List<Operation> api = ApiDescription.operations().toList();
+        List<Operation> api = ApiDescription.operations()
+                .filter(one -> !one.method().equals("OPTIONS")) // a handshake between servers
+                .toList();
 
         assertThat(configured("allowedMethods"))
                 .containsAll(api.stream().map(Operation::method).toList());

@@ -126,7 +126,9 @@ class OpenApiTest {
 
         assertThat(described)
                 .extracting(parameter -> parameter.getString("in") + " " + parameter.getString("name"))
-                .containsExactlyInAnyOrderElementsOf(operation.parameters());
+                .containsExactlyInAnyOrderElementsOf(operation.parameters().stream()
+                        .filter(parameter -> !"query headers".equals(parameter)) // openapi.yaml says why
+                        .toList());
         assertThat(described).allSatisfy(parameter -> assertThat(parameter).containsKeys("description", "schema"));
     }
 
@@ -147,18 +149,25 @@ class OpenApiTest {
                 .filter(response -> response.getValue()
                         .asJsonObject()
                         .getString("$ref", "")
-                        .equals("#/components/responses/problem"))
+                        .matches("#/components/responses/(problem|otlpFailure)"))
                 .map(response -> Integer.valueOf(response.getKey()))
                 .collect(toCollection(TreeSet::new));
 
         assertThat(problems)
                 .isEqualTo(operation.problems().stream()
                         .map(ProblemType::status)
-                        .map(status -> operation.resource() == IngestResource.class
-                                ? IngestRefusals.forSenders(status)
-                                : status)
+                        .flatMap(status -> sent(operation, status))
                         .collect(toCollection(TreeSet::new)));
         assertThat(responses).containsKey("200");
+    }
+
+    private static Stream<Integer> sent(Operation operation, int status) {
+        if (operation.resource() != IngestResource.class || !operation.method().equals("POST")) {
+            return Stream.of(status);
+        }
+        return operation.path().endsWith("/v1/logs")
+                ? Stream.of(IngestRefusals.forOtlp(status))
+                : Stream.of(IngestRefusals.forSenders(status, false), IngestRefusals.forSenders(status, true));
     }
 
     @Test

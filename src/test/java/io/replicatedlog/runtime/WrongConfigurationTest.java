@@ -35,6 +35,7 @@ class WrongConfigurationTest {
             replicatedlog.roles-claim         | roles,groups               | the name of one claim
             replicatedlog.subject-roles       | a a=admin =log-admin       | SUBJECT=ROLE
             replicatedlog.storage             | disk MEMORY                | file or memory
+            replicatedlog.ingest-invalid      | KEEP true                  | refuse or keep
             replicatedlog.testing-api.enabled | yes TRUE 1                 | true or false
             replicatedlog.recovery-answers    | -1 1 all                   | a whole number from 0 to 0
             """)

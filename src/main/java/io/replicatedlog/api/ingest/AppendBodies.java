@@ -3,8 +3,6 @@ package io.replicatedlog.api.ingest;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.http.BadRequestProblem;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.runtime.NodeConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +14,7 @@ import java.util.function.LongConsumer;
  * Collects events in the JSON bodies of as few appends as the limits allow. The same events give the same bodies on every
  * node, so a repeated request has the same parts. Not thread-safe.
  */
-final class AppendBodies implements JsonEvents.Sink {
+final class AppendBodies {
 
     /** The size at which the next append starts. */
     private static final int ENOUGH_BYTES = 4 << 20;
@@ -24,14 +22,20 @@ final class AppendBodies implements JsonEvents.Sink {
     private static final byte[] START = "{\"messages\":[".getBytes(US_ASCII);
     private static final int ESCAPE_BYTES = 6;
 
+    /** Two quotes and a comma. */
+    private static final int PUNCTUATION_BYTES = 3;
+
     private final NodeConfig.Bounds bounds;
     private final byte[] end;
+
+    /** The most bytes of a body before its end. */
+    private final int most;
+
     private final LongConsumer heap;
     private final List<byte[]> bodies = new ArrayList<>();
     private byte[] buffer = START.clone();
     private int length = START.length;
     private int messages;
-    private int events;
 
     /**
      * @param members the JSON of the stream and the options, each after a comma
@@ -40,19 +44,42 @@ final class AppendBodies implements JsonEvents.Sink {
     AppendBodies(NodeConfig.Bounds bounds, String members, LongConsumer heap) {
         this.bounds = bounds;
         this.end = ("]" + members + "}").getBytes(UTF_8);
+        this.most = bounds.maxRequestBytes() - end.length;
         this.heap = heap;
     }
 
-    @Override
-    public void add(byte[] text, int from, int until) {
-        events++;
-        int most = bounds.maxRequestBytes() - end.length;
-        long size = until - from > bounds.maxMessageBytes() ? most : quotedSize(text, from, until) + 1;
+    int maxMessageBytes() {
+        return bounds.maxMessageBytes();
+    }
+
+    /** Returns whether an append can have this message. Reads no byte of one that is too long. */
+    boolean fits(byte[] text, int from, long bytes) {
+        return START.length + size(text, from, bytes) <= most;
+    }
+
+    /**
+     * The number of bytes of the longest start of a message that fits, and ends between two characters.
+     *
+     * @param text a message that does not fit
+     * @param moreBytes follow the start, and need no escapes
+     */
+    int fittingBytes(byte[] text, int from, int moreBytes) {
+        long room = most - START.length - PUNCTUATION_BYTES - moreBytes - quotedSize(text[from]);
+        int at = from;
+        while (room >= 0 && at - from < bounds.maxMessageBytes() - moreBytes) {
+            room -= quotedSize(text[++at]);
+        }
+        while ((text[at] & 0xC0) == 0x80) {
+            at--;
+        }
+        return at - from;
+    }
+
+    /** Adds a message if it {@link #fits}, and returns whether it did. */
+    boolean offer(byte[] text, int from, long bytes) {
+        long size = size(text, from, bytes);
         if (START.length + size > most) {
-            throw new BadRequestProblem(
-                    ProblemType.TOO_LARGE,
-                    "Event " + events + " has " + (until - from) + " bytes; the limit of a message is "
-                            + bounds.maxMessageBytes() + " (replicatedlog.max-message-bytes)");
+            return false;
         }
         if (messages == bounds.maxBatchEntries() || length + size > Math.min(most, ENOUGH_BYTES)) {
             finishBody();
@@ -65,19 +92,27 @@ final class AppendBodies implements JsonEvents.Sink {
         if (messages++ > 0) {
             buffer[length++] = ',';
         }
-        quote(text, from, until);
+        quote(text, from, from + (int) bytes);
+        return true;
     }
 
-    private static long quotedSize(byte[] text, int from, int until) {
-        long size = 2L + until - from;
-        for (int i = from; i < until; i++) {
-            if (text[i] == '"' || text[i] == '\\') {
-                size++;
-            } else if (text[i] >= 0 && text[i] < ' ') {
-                size += ESCAPE_BYTES - 1;
-            }
+    /** The bytes that a message adds to a body. */
+    private long size(byte[] text, int from, long bytes) {
+        if (bytes > bounds.maxMessageBytes()) {
+            return most;
+        }
+        long size = PUNCTUATION_BYTES;
+        for (int i = from; i < from + (int) bytes; i++) {
+            size += quotedSize(text[i]);
         }
         return size;
+    }
+
+    private static int quotedSize(byte next) {
+        if (next == '"' || next == '\\') {
+            return 2;
+        }
+        return next >= 0 && next < ' ' ? ESCAPE_BYTES : 1;
     }
 
     private void quote(byte[] text, int from, int until) {

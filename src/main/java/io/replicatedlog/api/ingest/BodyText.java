@@ -25,51 +25,84 @@ final class BodyText {
     private static final int WINDOW_CHARS = 4096;
     private static final int SAMPLE_BYTES = 64;
 
+    /** More zero bytes than UTF-32 has between two letters. */
+    private static final byte[] GAP = new byte[4];
+
     private BodyText() {}
 
+    /** Receives the place of bytes that are not UTF-8. */
+    interface InvalidBytes {
+        void at(int from, int until);
+    }
+
     /**
-     * A byte-order mark wins over the declared charset. A line that should be UTF-8 and is not is read as Latin-1, which loses
-     * no byte.
+     * A byte-order mark wins over the declared charset. A byte that should be UTF-8 and is not is read as Latin-1, so it is
+     * not lost, and the other characters do not change.
      *
      * @param declared {@code null} for none
+     * @param keepsInvalid whether zero bytes count as text, and invalid bytes of another charset become U+FFFD
      * @param heap reserves bytes for a copy
      * @throws BadRequestProblem if the body is no text in that charset
      */
-    static byte[] utf8(byte[] body, String declared, LongConsumer heap) {
+    static byte[] utf8(byte[] body, String declared, boolean keepsInvalid, LongConsumer heap) {
         if (startsWith(body, 0x1F, 0x8B)) {
             throw refusal("The body is gzip; send it with Content-Encoding: gzip");
         }
         int mark = JsonBody.markLength(ByteBuffer.wrap(body));
         Charset charset = mark > 0 ? UTF_8 : charset(body, declared);
         int invalid = firstInvalid(ByteBuffer.wrap(body), charset);
-        if (charset.equals(UTF_8)) {
-            refuseUnmarkedUtf16(body);
-            if (invalid < 0 && mark == 0) {
-                return body;
+        if (!charset.equals(UTF_8)) {
+            if (invalid >= 0 && !keepsInvalid) {
+                throw refusal("Byte " + (invalid + 1) + " of the body is not valid " + charset.name());
             }
-        } else if (invalid >= 0) {
-            throw refusal("Byte " + (invalid + 1) + " of the body is not valid " + charset.name());
+            heap.accept((long) COPIES * body.length);
+            return JsonBody.utf8(new String(body, charset));
+        }
+        if (!keepsInvalid) {
+            refuseUnmarkedUtf16(body);
+        }
+        if (invalid < 0 && mark == 0) {
+            return body;
         }
         heap.accept((long) COPIES * body.length);
-        return invalid < 0 ? JsonBody.utf8(new String(body, mark, body.length - mark, charset)) : mend(body, mark);
+        return mend(body, mark);
     }
 
-    /** Converts the lines that are not UTF-8. A batch has lines of several programs, so the others must not change. */
+    /** The text of a header, whose bytes the server has read as Latin-1. */
+    static String ofHeader(String value) {
+        return new String(mend(value.getBytes(ISO_8859_1), 0), UTF_8);
+    }
+
     private static byte[] mend(byte[] body, int start) {
         ByteArrayOutputStream text = new ByteArrayOutputStream(body.length);
-        for (int from = start; from < body.length; ) {
-            int until = from + 1;
-            while (until < body.length && body[until - 1] != '\n') {
-                until++;
-            }
-            if (firstInvalid(ByteBuffer.wrap(body, from, until - from), UTF_8) < 0) {
-                text.write(body, from, until - from);
-            } else {
-                text.writeBytes(new String(body, from, until - from, ISO_8859_1).getBytes(UTF_8));
-            }
-            from = until;
-        }
+        int[] copied = {start};
+        forEachInvalid(body, start, body.length, (from, until) -> {
+            text.write(body, copied[0], from - copied[0]);
+            text.writeBytes(new String(body, from, until - from, ISO_8859_1).getBytes(UTF_8));
+            copied[0] = until;
+        });
+        text.write(body, copied[0], body.length - copied[0]);
         return text.toByteArray();
+    }
+
+    static void forEachInvalid(byte[] text, int from, int until, InvalidBytes found) {
+        int first = from;
+        while (first < until && text[first] >= 0) {
+            first++;
+        }
+        if (first == until) {
+            return;
+        }
+        ByteBuffer in = ByteBuffer.wrap(text, first, until - first);
+        CharsetDecoder decoder = UTF_8.newDecoder();
+        CharBuffer window = window(in);
+        while (in.hasRemaining()) {
+            CoderResult result = decoder.decode(in, window.clear(), true);
+            if (result.isError()) {
+                found.at(in.position(), in.position() + result.length());
+                in.position(in.position() + result.length());
+            }
+        }
     }
 
     private static Charset charset(byte[] body, String declared) {
@@ -87,12 +120,21 @@ final class BodyText {
         }
     }
 
-    /** Such a body is often valid UTF-8, with a zero byte after each letter. */
+    /**
+     * Such a body is often valid UTF-8, with a zero byte after each letter. Zero bytes before a line do not count: a log file
+     * has them if it was truncated under its writer.
+     */
     private static void refuseUnmarkedUtf16(byte[] body) {
-        int sample = Math.min(body.length, SAMPLE_BYTES);
+        int sample = 0;
         int zeros = 0;
-        for (int i = 0; i < sample; i++) {
-            zeros += body[i] == 0 ? 1 : 0;
+        boolean isBeforeLine = true;
+        for (int i = 0; i < body.length && sample < SAMPLE_BYTES; i++) {
+            if (body[i] != 0 || !isBeforeLine) {
+                sample++;
+                zeros += body[i] == 0 ? 1 : 0;
+                isBeforeLine = body[i] == '\n'
+                        && Arrays.equals(body, i + 1, Math.min(i + 1 + GAP.length, body.length), GAP, 0, GAP.length);
+            }
         }
         if (zeros > 0 && 3 * zeros >= sample) {
             throw refusal("The body has many zero bytes, as in UTF-16 or binary data; send UTF-8, or name the"
@@ -103,12 +145,16 @@ final class BodyText {
     /** The position of the first byte that is not text; -1 if there is none. */
     private static int firstInvalid(ByteBuffer in, Charset charset) {
         CharsetDecoder decoder = charset.newDecoder();
-        CharBuffer window = CharBuffer.allocate(Math.min(in.remaining() + 2, WINDOW_CHARS));
+        CharBuffer window = window(in);
         CoderResult result;
         do {
             result = decoder.decode(in, window.clear(), true);
         } while (result.isOverflow());
         return result.isError() ? in.position() : -1;
+    }
+
+    private static CharBuffer window(ByteBuffer in) {
+        return CharBuffer.allocate(Math.min(in.remaining() + 2, WINDOW_CHARS));
     }
 
     private static boolean startsWith(byte[] body, int... bytes) {

@@ -13,8 +13,11 @@ import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerResponseContext;
 import jakarta.ws.rs.container.ContainerResponseFilter;
 import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.ext.Provider;
+import java.lang.annotation.Annotation;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.metrics.Metadata;
@@ -34,6 +37,8 @@ public class IngestRefusals implements ContainerResponseFilter {
     private static final Metadata REFUSED = described(
             "replicatedlog.ingest.refused", "Requests with events that were refused, by the type of the problem");
 
+    private static final String OTLP_PATH = IngestResource.PATH + "/[^/]+" + IngestResource.OTLP_LOGS + "/?";
+
     private static final long LOG_PERIOD_MS = 60_000;
     private static final int MAX_LOGGED_CHARS = 500;
 
@@ -51,7 +56,8 @@ public class IngestRefusals implements ContainerResponseFilter {
                 || !request.getUriInfo().getPath().startsWith(IngestResource.PATH + "/")) {
             return;
         }
-        int status = forSenders(response.getStatus());
+        boolean isOtlp = request.getUriInfo().getPath().matches(OTLP_PATH);
+        int status = isOtlp ? forOtlp(response.getStatus()) : forSenders(response.getStatus(), isWebhook(request));
         JsonObject problem = Delivery.json(response.getEntity());
         if (status != response.getStatus()) {
             response.setStatus(status);
@@ -62,6 +68,9 @@ public class IngestRefusals implements ContainerResponseFilter {
             if (status == 503) {
                 response.getHeaders().putSingle(HttpHeaders.RETRY_AFTER, 1);
             }
+        }
+        if (isOtlp) {
+            problem = answerAsOtlp(request, response, problem);
         }
         String type = problem.getString("type", "other").replace(WireJson.PROBLEM, "");
         registry.counter(REFUSED, new Tag("problem", type)).inc();
@@ -75,11 +84,42 @@ public class IngestRefusals implements ContainerResponseFilter {
         }
     }
 
-    /** 422 for a request that will never pass, 503 for one that may. */
-    public static int forSenders(int status) {
+    private static boolean isWebhook(ContainerRequestContext request) {
+        return request.getHeaderString(IngestResource.WEBHOOK_ORIGIN) != null;
+    }
+
+    /** @return the problem, with the message of the answer as its detail */
+    private static JsonObject answerAsOtlp(
+            ContainerRequestContext request, ContainerResponseContext response, JsonObject problem) {
+        Optional<OtlpEncoding> known = OtlpEncoding.of(request.getHeaderString(HttpHeaders.CONTENT_TYPE));
+        OtlpEncoding encoding = known.orElse(OtlpEncoding.JSON);
+        boolean isUnknownType = response.getStatus() == 415 && known.isEmpty();
+        String message = isUnknownType
+                ? OtlpEncoding.unsupported().getMessage()
+                : problem.getString("detail", response.getStatusInfo().getReasonPhrase());
+        response.setEntity(encoding.failure(message), new Annotation[0], MediaType.valueOf(encoding.type()));
+        return Json.createObjectBuilder(problem).add("detail", message).build();
+    }
+
+    /** The statuses of OTLP/HTTP. Its senders repeat a request after 503, but not after 408, 500 or 507. */
+    public static int forOtlp(int status) {
+        return switch (status) {
+            case 401, 403, 413, 415 -> status;
+            case 400, 404, 422 -> 400;
+            default -> 503;
+        };
+    }
+
+    /**
+     * 422 for a request that will never pass, 503 for one that may.
+     *
+     * @param isWebhook whether the sender follows the webhook specification of CloudEvents, which prescribes 415
+     */
+    public static int forSenders(int status, boolean isWebhook) {
         return switch (status) {
             case 401, 403 -> status;
-            case 400, 404, 413, 415, 422 -> 422;
+            case 415 -> isWebhook ? status : 422;
+            case 400, 404, 413, 422 -> 422;
             default -> 503;
         };
     }

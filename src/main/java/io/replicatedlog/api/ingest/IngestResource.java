@@ -13,6 +13,7 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.protocol.Failure;
@@ -22,27 +23,33 @@ import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.json.Json;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.HEAD;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.OPTIONS;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -54,6 +61,20 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 public class IngestResource {
 
     static final String PATH = "/v1/ingest";
+
+    /** The path that OpenTelemetry's exporters add to their endpoint. */
+    static final String OTLP_LOGS = "/v1/logs";
+
+    static final String WEBHOOK_ORIGIN = "WebHook-Request-Origin";
+
+    private static final String SPLIT = "split";
+    private static final String INVALID = "invalid";
+    private static final String HEADERS = "headers";
+    private static final String W = "w";
+    private static final String TIMEOUT_MS = "timeoutMs";
+
+    /** Ignored. Kubernetes replaces the query with it. */
+    private static final String TIMEOUT = "timeout";
 
     private static final int MAX_BYTES = 16 << 20;
 
@@ -84,34 +105,115 @@ public class IngestResource {
     private Shutdown shutdown;
 
     @Inject
+    private InvalidEventMeters meters;
+
+    @Inject
     @ConfigProperty(name = "CORS_ALLOWED_ORIGINS")
     private Optional<String> allowedOrigins;
 
+    /** Finds the events of a body, as {@link EventFormat#decode} does. */
+    private interface Decoder {
+        Optional<String> decode(byte[] body, Events events, LongConsumer heap);
+    }
+
     /** The events of a body. */
-    private record Decoded(List<byte[]> appends, Optional<String> id) {}
+    private record Decoded(List<byte[]> appends, Optional<String> id, Events.Invalid invalid) {}
+
+    /** The parts of a request that all formats share. */
+    private record Request(String stream, UriInfo uri, HttpHeaders headers, HttpServletRequest http, InputStream body) {
+
+        /** {@code null} if the parameter is absent. */
+        String query(String name) {
+            return uri.getQueryParameters().getFirst(name);
+        }
+    }
 
     @POST
     @Path("/{name}")
     @Consumes({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.TEXT_PLAIN, MediaType.WILDCARD})
-    @Reads(query = "timeout", headers = KEY) // Kubernetes replaces the query with its own timeout
+    @Reads(
+            query = {SPLIT, INVALID, HEADERS, W, TIMEOUT_MS, TIMEOUT},
+            headers = KEY)
     public CompletionStage<Response> ingest(
             @PathParam("name") String name,
-            @QueryParam("split") String split,
-            @QueryParam("w") String w,
-            @QueryParam("timeoutMs") String timeoutMs,
+            @Context UriInfo uri,
             @Context HttpHeaders headers,
             @Context HttpServletRequest http,
             InputStream body) {
-        Origins.require(headers.getHeaderString("Origin"), headers.getHeaderString(HttpHeaders.HOST), allowedOrigins);
+        Request request = request(name, uri, headers, http, body);
+        String split = request.query(SPLIT);
         if (split != null && !"lines".equals(split)) {
             throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"split\" must be \"lines\", or absent");
         }
-        String members = ",\"stream\":\"" + StreamNames.require(name) + '"' + options(w, timeoutMs);
-        EventFormat format = new EventFormat(
-                headers.getMediaType(),
-                split != null,
-                CloudEvent.of(headers.getRequestHeaders()),
-                config.bounds().maxMessageBytes());
+        EventFormat format = EventFormat.of(headers.getMediaType(), split != null, headers.getRequestHeaders());
+        return store(
+                request, format::decode, keepsInvalid(request) ? IngestResource::withCounts : (stored, none) -> stored);
+    }
+
+    /** Stores each log record of an OTLP/HTTP request. */
+    @POST
+    @Path("/{name}" + OTLP_LOGS)
+    @Consumes({OtlpEncoding.PROTOBUF_TYPE, MediaType.APPLICATION_JSON})
+    @Reads(
+            query = {INVALID, W, TIMEOUT_MS},
+            headers = KEY)
+    public CompletionStage<Response> exportLogs(
+            @PathParam("name") String name,
+            @Context UriInfo uri,
+            @Context HttpHeaders headers,
+            @Context HttpServletRequest http,
+            InputStream body) {
+        Request request = request(name, uri, headers, http, body);
+        OtlpEncoding encoding = OtlpEncoding.of(headers.getHeaderString(HttpHeaders.CONTENT_TYPE))
+                .orElseThrow(OtlpEncoding::unsupported);
+        return store(
+                request,
+                encoding::decode,
+                (stored, invalid) -> Response.fromResponse(stored)
+                        .entity(encoding.success(invalid))
+                        .type(encoding.type())
+                        .build());
+    }
+
+    /** Lets a sender check the name of its stream and its token before it sends events. */
+    @HEAD
+    @Path("/{name}")
+    @Reads(query = {SPLIT, INVALID, HEADERS, W, TIMEOUT_MS, TIMEOUT})
+    public Response check(@PathParam("name") String name) {
+        StreamNames.require(name);
+        return Response.ok().build();
+    }
+
+    /** The handshake of CloudEvents' webhook specification: a sender that may store events gets the consent to send them. */
+    @OPTIONS
+    @Path("/{name}")
+    @Reads(query = {SPLIT, INVALID, HEADERS, W, TIMEOUT_MS, TIMEOUT})
+    public Response consent(@PathParam("name") String name, @HeaderParam(WEBHOOK_ORIGIN) String sender) {
+        StreamNames.require(name);
+        Response.ResponseBuilder answer = Response.ok().header(HttpHeaders.ALLOW, "HEAD, OPTIONS, POST");
+        if (sender != null) {
+            answer.header("WebHook-Allowed-Origin", sender).header("WebHook-Allowed-Rate", "*");
+        }
+        return answer.build();
+    }
+
+    private Request request(String name, UriInfo uri, HttpHeaders headers, HttpServletRequest http, InputStream body) {
+        Origins.require(headers.getHeaderString("Origin"), headers.getHeaderString(HttpHeaders.HOST), allowedOrigins);
+        return new Request(StreamNames.require(name), uri, headers, http, body);
+    }
+
+    private boolean keepsInvalid(Request request) {
+        String invalid = request.query(INVALID);
+        if (invalid != null && !invalid.matches("keep|refuse")) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"invalid\" must be \"keep\" or \"refuse\"");
+        }
+        return invalid == null ? config.keepsInvalidEvents() : "keep".equals(invalid);
+    }
+
+    /** @param success makes the answer from that of the appends, if they have stored all entries */
+    private CompletionStage<Response> store(
+            Request request, Decoder decoder, BiFunction<Response, Events.Invalid, Response> success) {
+        HttpHeaders headers = request.headers();
         String key = Appends.key(headers);
         Optional<String> sender = SENDER_IDS.stream()
                 .flatMap(header -> Stream.ofNullable(headers.getHeaderString(header)))
@@ -119,11 +221,11 @@ public class IngestResource {
                 .findFirst();
         List<String> authorization =
                 List.copyOf(Objects.requireNonNullElse(headers.getRequestHeader(HttpHeaders.AUTHORIZATION), List.of()));
-        Client client = Client.of(http);
+        Client client = Client.of(request.http());
         BodyReader.Lease heap = bodies.lease();
-        return Failure.staged(() -> decode(body, format, members, heap))
+        return Failure.staged(() -> decode(request, decoder, heap))
                 .thenCompose(decoded -> {
-                    String first = key.isEmpty() ? key(name, sender.or(decoded::id)) : key;
+                    String first = key.isEmpty() ? key(request.stream(), sender.or(decoded::id)) : key;
                     return new Delivery(
                                     decoded.appends(),
                                     (json, part) -> appends.append(
@@ -134,25 +236,48 @@ public class IngestResource {
                                     threads,
                                     Clock.SYSTEM,
                                     shutdown)
-                            .start();
+                            .start()
+                            .thenApply(answer -> {
+                                if (answer.getStatus() != Response.Status.OK.getStatusCode()) {
+                                    return answer;
+                                }
+                                meters.count(decoded.invalid());
+                                return success.apply(answer, decoded.invalid());
+                            });
                 })
                 .whenComplete((answer, failure) -> heap.release())
                 .exceptionally(ProblemMapper::answer);
     }
 
-    private CompletionStage<Decoded> decode(
-            InputStream body, EventFormat format, String members, BodyReader.Lease heap) {
+    private CompletionStage<Decoded> decode(Request request, Decoder decoder, BodyReader.Lease heap) {
+        String members =
+                ",\"stream\":\"" + request.stream() + '"' + options(request.query(W), request.query(TIMEOUT_MS));
+        boolean keepsInvalid = keepsInvalid(request);
+        Optional<Map<String, String>> kept = Optional.ofNullable(request.query(HEADERS))
+                .map(names -> KeptHeaders.of(names, request.headers()::getRequestHeader));
         heap.add(REQUEST_BYTES, 0);
         try {
-            return bodies.read(body, MAX_BYTES, bytes -> {
+            return bodies.read(request.body(), MAX_BYTES, bytes -> {
                 LongConsumer reserve = more -> heap.add(more, bytes.length);
                 AppendBodies collected = new AppendBodies(config.bounds(), members, reserve);
-                Optional<String> id = format.decode(bytes, collected, reserve);
-                return new Decoded(collected.finish(), id);
+                Events events = new Events(collected, keepsInvalid, kept, reserve);
+                Optional<String> id = decoder.decode(bytes, events, reserve);
+                return new Decoded(collected.finish(), id, events.invalid());
             });
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private static Response withCounts(Response stored, Events.Invalid invalid) {
+        String json = Json.createObjectBuilder(Delivery.json(stored.getEntity()))
+                .add("keptAsText", invalid.keptAsText())
+                .add("shortened", invalid.shortened())
+                .build()
+                .toString();
+        return Response.fromResponse(stored)
+                .entity(new ShortBody(json.getBytes(UTF_8)))
+                .build();
     }
 
     /** The primary checks the values. */

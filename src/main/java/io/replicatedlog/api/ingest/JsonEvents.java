@@ -17,6 +17,9 @@ import java.util.Map;
 /** Finds the events in a sequence of JSON values. Each event keeps the characters of its sender. */
 final class JsonEvents {
 
+    /** The lines after a broken first object in which a whole one is looked for. */
+    private static final int MAX_TRIED_LINES = 1_000;
+
     private final byte[] text;
     private final JsonParser parser;
 
@@ -26,6 +29,15 @@ final class JsonEvents {
     /** Receives the place of each event in a text. */
     interface Sink {
         void add(byte[] text, int from, int until);
+    }
+
+    /** The content of a text that is not declared as JSON. */
+    enum Shape {
+        /** JSON objects, and nothing else. */
+        OBJECTS,
+        /** It starts with an object; one line starts a whole object, and another one a broken object. */
+        DAMAGED_OBJECTS,
+        TEXT
     }
 
     private interface Reading<T> {
@@ -43,45 +55,70 @@ final class JsonEvents {
      *
      * @throws BadRequestProblem if the text is not a sequence of JSON values
      */
-    static void split(byte[] text, Sink sink) {
-        read(text, 0, text.length, events -> events.split(sink));
+    static void split(byte[] text, int from, int until, Sink sink) {
+        read(text, from, until, events -> events.split(sink));
     }
 
-    /**
-     * Returns whether a text has JSON objects, and nothing else.
-     *
-     * @param refusesDamage whether whole objects before a line with a broken one are damaged JSON lines, and no text
-     */
-    static boolean areObjects(byte[] text, boolean refusesDamage) {
-        boolean[] isInLaterLine = {false};
-        try {
-            return read(text, 0, text.length, events -> {
-                JsonToken next = events.parser.nextToken();
-                boolean hasOne = next != null;
-                for (boolean isFirst = true; next == JsonToken.START_OBJECT; isFirst = false) {
-                    isInLaterLine[0] = !isFirst && text[events.start() - 1] == '\n';
-                    events.parser.skipChildren();
-                    isInLaterLine[0] = false;
-                    next = events.parser.nextToken();
-                }
-                return hasOne && next == null;
-            });
-        } catch (BadRequestProblem e) {
-            if (refusesDamage && isInLaterLine[0]) {
-                throw e;
+    static Shape shape(byte[] text) {
+        int[] open = {-1}; // the start of the object that is being read
+        boolean[] isFirst = {true};
+        boolean areObjects = holds(text, 0, text.length, events -> {
+            JsonToken next = events.parser.nextToken();
+            while (next == JsonToken.START_OBJECT) {
+                open[0] = events.start();
+                events.parser.skipChildren();
+                open[0] = -1;
+                isFirst[0] = false;
+                next = events.parser.nextToken();
             }
-            return false;
+            return !isFirst[0] && next == null;
+        });
+        if (open[0] < 0) {
+            return areObjects ? Shape.OBJECTS : Shape.TEXT;
         }
+        boolean isDamaged = isFirst[0] ? hasWholeObjectAfter(text, open[0]) : text[open[0] - 1] == '\n';
+        return isDamaged ? Shape.DAMAGED_OBJECTS : Shape.TEXT;
+    }
+
+    private static boolean hasWholeObjectAfter(byte[] text, int broken) {
+        int from = nextObjectLine(text, broken);
+        for (int tried = 0; from < text.length && tried < MAX_TRIED_LINES; tried++) {
+            int until = nextObjectLine(text, from);
+            if (holds(text, from, until, JsonEvents::skipValue)) {
+                return true;
+            }
+            from = until;
+        }
+        return false;
+    }
+
+    /** The next line that starts with a brace; the length of the text if there is none. */
+    private static int nextObjectLine(byte[] text, int after) {
+        int at = after + 1;
+        while (at < text.length && (text[at] != '{' || text[at - 1] != '\n')) {
+            at++;
+        }
+        return at;
+    }
+
+    /** Returns whether a text is a sequence of JSON values. */
+    static boolean isValid(byte[] text) {
+        return holds(text, 0, text.length, events -> {
+            boolean hasMore = true;
+            while (hasMore) {
+                hasMore = events.skipValue();
+            }
+            return true;
+        });
+    }
+
+    static boolean isOneValue(byte[] text, int from, int until) {
+        return holds(text, from, until, JsonEvents::skipOnlyValue);
     }
 
     /** @throws BadRequestProblem unless the text is one JSON value */
     static void requireOneValue(byte[] text) {
-        if (!read(
-                text,
-                0,
-                text.length,
-                events -> events.parser.nextToken() != null
-                        && events.parser.skipChildren().nextToken() == null)) {
+        if (!read(text, 0, text.length, JsonEvents::skipOnlyValue)) {
             throw new BadRequestProblem(ProblemType.BAD_REQUEST, "The data of a CloudEvent must be one JSON value");
         }
     }
@@ -103,12 +140,23 @@ final class JsonEvents {
         });
     }
 
+    /** Invalid JSON counts as false. */
+    private static boolean holds(byte[] text, int from, int until, Reading<Boolean> condition) {
+        return read(text, from, until, events -> {
+            try {
+                return condition.read(events);
+            } catch (JsonProcessingException e) {
+                return false;
+            }
+        });
+    }
+
     private static <T> T read(byte[] text, int from, int until, Reading<T> reading) {
         try (JsonParser parser = JsonText.parser(text, from, until)) {
             try {
                 return reading.read(new JsonEvents(text, parser, from));
             } catch (JsonProcessingException e) {
-                throw refusal(e, e.getLocation() == null ? parser.currentLocation() : e.getLocation());
+                throw refusal(e, parser);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -116,7 +164,8 @@ final class JsonEvents {
     }
 
     /** Quotes nothing of the body, because the refusal is logged. */
-    private static BadRequestProblem refusal(JsonProcessingException e, JsonLocation at) {
+    static BadRequestProblem refusal(JsonProcessingException e, JsonParser parser) {
+        JsonLocation at = e.getLocation() == null ? parser.currentLocation() : e.getLocation();
         String cause = "Invalid JSON";
         if (e instanceof StreamConstraintsException) {
             cause = "The JSON is nested deeper than " + JsonText.MAX_DEPTH + " levels, or has a very long name,";
@@ -126,6 +175,17 @@ final class JsonEvents {
         }
         return new BadRequestProblem(
                 ProblemType.BAD_REQUEST, cause + " at line " + at.getLineNr() + ", column " + at.getColumnNr());
+    }
+
+    /** Returns false at the end of the text. */
+    private boolean skipValue() throws IOException {
+        boolean hasOne = parser.nextToken() != null;
+        parser.skipChildren();
+        return hasOne;
+    }
+
+    private boolean skipOnlyValue() throws IOException {
+        return skipValue() && parser.nextToken() == null;
     }
 
     private Void split(Sink sink) throws IOException {

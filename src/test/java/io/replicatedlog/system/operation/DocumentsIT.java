@@ -50,7 +50,7 @@ class DocumentsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/api.md, 11", "docs/collect-events.md, 1"})
+    @CsvSource({"docs/api.md, 11", "docs/collect-events.md, 3"})
     void shouldGiveTheDocumentedAnswersOfTheApi(Path page, int count) throws Exception {
         List<String> urls = cluster.nodes().stream().map(LibertyNode::url).toList();
         List<Recipe> recipes = Recipe.of(page);

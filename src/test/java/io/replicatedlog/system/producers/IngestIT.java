@@ -26,6 +26,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events through a secondary, and reads by time and as JSON. {@code EventFormatTest} has the forms of bodies. */
 class IngestIT extends SharedCluster.HealedBeforeEach {
@@ -111,6 +112,114 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
+    void shouldKeepAndCountInvalidEventsOnRequest() {
+        LibertyNode node = cluster.secondary(1);
+        byte[] body = ("{\"a\":1}\n{\"ratio\":nan}\n\"" + "x".repeat(1_100_000) + "\"\n{\"b\":2}").getBytes(UTF_8);
+        List<Double> before = invalidEvents(node);
+
+        assertRefused(send(node, "kept", body, "Content-Type", JSON), "line 2");
+        assertRefused(send(node, "kept?invalid=yes", body, "Content-Type", JSON), "keep");
+        Answer answer = send(node, "kept?invalid=keep", body, "Content-Type", JSON);
+
+        assertThat(answer.body()).contains("\"count\":4,", "\"keptAsText\":1,\"shortened\":1}");
+        assertThat(answer.contentType()).isEqualTo(JSON);
+        assertThat(answer.headers()).containsKey("log-id");
+        assertThat(primary.messages("kept"))
+                .extracting(message -> message.replaceFirst("x++", "x"))
+                .containsExactly("{\"a\":1}", "{\"ratio\":nan}", "\"x [shortened from 1100002 bytes]", "{\"b\":2}");
+        assertThat(invalidEvents(node)).containsExactly(before.get(0) + 1, before.get(1) + 1);
+    }
+
+    private static List<Double> invalidEvents(LibertyNode node) {
+        return node.client()
+                .get("/metrics?scope=application")
+                .body()
+                .lines()
+                .filter(line -> line.matches("replicatedlog_ingest_invalid_events_total.*\"(text|shortened)\".*"))
+                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' '))))
+                .toList();
+    }
+
+    @Test
+    void shouldStoreTheKindOfAWebhookBesideItsBody() {
+        byte[] body = "{\"ref\":\"main\"}".getBytes(UTF_8);
+        String[] headers = {"Content-Type", JSON, "X-GitHub-Event", "push", "Authorization", "Bearer secret"};
+
+        assertRefused(send(cluster.secondary(1), "github?headers=authorization", body, headers), "Authorization");
+        send(cluster.secondary(1), "github?headers=X-GitHub-Event,Absent", body, headers);
+
+        assertThat(primary.messages("github"))
+                .containsExactly("{\"headers\":{\"x-github-event\":\"push\"},\"body\":{\"ref\":\"main\"}}");
+    }
+
+    @Test
+    void shouldFollowTheWebhookSpecificationOfCloudEvents() {
+        LibertyNode node = cluster.secondary(1);
+        String sender = "events.example.com";
+        byte[] body = "{}".getBytes(UTF_8);
+
+        assertThat(raw(node, "OPTIONS", "hook?invalid=keep", "WebHook-Request-Origin: " + sender + "\r\n"))
+                .startsWith("HTTP/1.1 200")
+                .contains("WebHook-Allowed-Origin: " + sender, "WebHook-Allowed-Rate: *", "POST");
+        assertThat(raw(node, "OPTIONS", "hook", "")).doesNotContain("WebHook-Allowed");
+        assertThat(send(node, "hook", body, "Origin", sender).status()).isEqualTo(200);
+        assertThat(send(node, "hook", body, "Origin", "null").status()).isEqualTo(403);
+        assertThat(send(node, "hook", body, "WebHook-Request-Origin", sender, "Content-Type", "application/avro")
+                        .status())
+                .isEqualTo(415);
+        assertThat(primary.messages("hook")).hasSize(1);
+    }
+
+    @Test
+    void shouldAnswerHeadAndNameTheStatusOfARefusal() {
+        LibertyNode node = cluster.secondary(1);
+
+        assertThat(raw(node, "HEAD", "app?split=lines&invalid=keep", "")).startsWith("HTTP/1.1 200 OK");
+        assertThat(raw(node, "HEAD", "n%20o", "")).startsWith("HTTP/1.1 400 Bad Request");
+        assertThat(raw(node, "POST", "n%20o", "")).startsWith("HTTP/1.1 422 Unprocessable Content\r\n");
+    }
+
+    private static String raw(LibertyNode node, String method, String target, String headers) {
+        return RawHttp.send(
+                node,
+                method + " /api/v1/ingest/" + target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                        + "Content-Length: 0\r\n" + headers + "\r\n");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', application/x-protobuf, cut, 400, application/x-protobuf, ExportLogsServiceRequest",
+        "'', application/json; charset=utf-8, '{\"resourceLogs\":[', 400, application/json, '{\"message\":\"The JSON is cut'",
+        "?split=lines, application/json, {}, 400, application/json, '{\"message\":\"Unknown parameter'",
+        "'', text/plain, {}, 415, application/json, '{\"message\":\"Send OTLP'",
+        "'', application/x-protobuf, '', 200, application/x-protobuf, ''",
+        "?invalid=keep, application/json, {}, 200, application/json, {}"
+    })
+    void shouldAnswerOtlpAsItsSpecificationSays(
+            String query, String type, String body, int status, String answerType, String text) {
+        Answer answer = send(cluster.secondary(1), "otlp/v1/logs" + query, body.getBytes(UTF_8), "Content-Type", type);
+
+        assertThat(answer.status()).as(answer.body()).isEqualTo(status);
+        assertThat(answer.contentType()).isEqualTo(answerType);
+        assertThat(answer.body()).contains(text);
+    }
+
+    /** A busy secondary joins appends of JSON; an answer has a count only if its body was read as lines. */
+    @ParameterizedTest
+    @ValueSource(strings = {"application/*", "*/*"})
+    void shouldReadAWildcardAsLinesAtThePrimaryAndAtABusySecondary(String type) {
+        for (LogClient client : List.of(primary, cluster.secondary(1).client())) {
+            HttpRequest append = client.request("/api/v1/append")
+                    .header("Content-Type", type)
+                    .POST(HttpRequest.BodyPublishers.ofString("{\"message\":\"x\"}"))
+                    .build();
+
+            assertThat(Stream.generate(() -> client.sendAsync(append)).limit(50).toList())
+                    .allSatisfy(answer -> assertThat(answer.join().body()).contains("\"count\":1,"));
+        }
+    }
+
+    @Test
     void shouldNotTakeAnEventForStoredThatTooFewNodesHave() {
         cluster.secondary(2).freeze();
 
@@ -119,6 +228,10 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(503);
         assertThat(answer.json().getString("appended")).isEqualTo("unknown");
+        byte[] record = "{\"resourceLogs\":[{\"scopeLogs\":[{\"logRecords\":[{}]}]}]}".getBytes(UTF_8);
+        assertThat(send(cluster.secondary(1), "late/v1/logs?w=all&timeoutMs=100", record, "Content-Type", JSON)
+                        .status())
+                .isEqualTo(503);
     }
 
     @Test

@@ -16,6 +16,7 @@ import jakarta.json.JsonObject;
 import jakarta.json.JsonReaderFactory;
 import java.io.IOException;
 import java.io.StringReader;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real programs send through a secondary, with TLS and a token, and with the configurations of the manual. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -50,6 +54,7 @@ class ProducersIT {
     private static final Map<LibertyNode, String> SECURE_URLS = new HashMap<>();
     private static LibertyCluster cluster;
     private static String token;
+    private static String readerToken;
 
     /** For clients that also read. */
     private static String adminToken;
@@ -60,6 +65,7 @@ class ProducersIT {
         Files.copy(folder.resolve("authority.pem"), folder.resolve("ca.pem"));
         Tokens tokens = new Tokens();
         token = tokens.of("log-writer");
+        readerToken = tokens.of("log-reader");
         adminToken = tokens.of("log-admin");
         Files.writeString(folder.resolve("token"), token + "\n");
         cluster = LibertyCluster.prepare(
@@ -148,9 +154,7 @@ class ProducersIT {
 
     @Test
     void shouldServeTheCloudEventsSdkAndAGeneratedTypeScriptClient() throws IOException {
-        assumeTrue(Command.succeeds("npm", "--version"), "npm is not installed");
-        Path project = Program.copy("node", folder);
-        new Program("npm", "ci", "--silent").in(project).output();
+        Path project = nodeProject();
         Files.writeString(project.resolve("send.js"), configuration("from 'cloudevents'"));
 
         node(project, "send.js", token);
@@ -171,6 +175,44 @@ class ProducersIT {
                 .output();
         new Program("npm", "run", "check").in(project).output();
         assertThat(node(project, "generated-client.js", adminToken).lines()).containsExactly("placed", "{ order: 17 }");
+    }
+
+    @Test
+    void shouldStoreTheRecordsOfOpenTelemetryInBothEncodings() throws IOException {
+        Program sdk = new Program("node", "opentelemetry.js").in(nodeProject());
+        configuration("OTEL_LOGS_EXPORTER")
+                .replace("THE-TOKEN", token)
+                .lines()
+                .map(line -> line.split("=", 2))
+                .forEach(variable -> sdk.with(variable[0], variable[1]));
+
+        assertThat(sdk.output()).isEmpty();
+
+        List<JsonObject> records = data("otel");
+        assertThat(records).hasSize(1_000);
+        assertThat(records.subList(0, 500)).as("JSON and protobuf").isEqualTo(records.subList(500, 1_000));
+        assertThat(records.get(17).toString())
+                .startsWith("{\"time\":\"2026-12-24T18:00:00Z\"")
+                .contains(
+                        "\"traceId\":\"5b8efff798038103d269b633813fc60c\",\"spanId\":\"eee19b7ec3c1b174\"",
+                        "\"telemetry.sdk.language\":\"nodejs\"",
+                        "\"scope\":{\"name\":\"till\"}",
+                        "\"attributes\":{\"order\":17,\"price\":1.5,\"tags\":[\"a\",\"b\"]}",
+                        "\"body\":\"Zoë paid 🙂...");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"HEAD, ''", "OPTIONS, ''", "POST, ''", "POST, /v1/logs"})
+    void shouldNeedTheRoleOfAWriter(String method, String path) {
+        LogClient anonymous = cluster.secondary(1).client();
+
+        assertThat(Stream.of(anonymous, anonymous.with(readerToken), anonymous.with(token)))
+                .extracting(client -> client.send(client.request("/api/v1/ingest/roles" + path)
+                                .header("Content-Type", "application/json")
+                                .method(method, HttpRequest.BodyPublishers.noBody())
+                                .build())
+                        .status())
+                .containsExactly(401, 403, 200);
     }
 
     @Test
@@ -259,6 +301,17 @@ class ProducersIT {
                 .replace("https://n2:8443", SECURE_URLS.get(cluster.secondary(2)))
                 .replace("https://n3:8443", SECURE_URLS.get(cluster.primary()))
                 .replace("/etc/replicated-log", folder.toString());
+    }
+
+    /** Installs the packages once. */
+    private static Path nodeProject() {
+        assumeTrue(Command.succeeds("npm", "--version"), "npm is not installed");
+        if (!Files.exists(folder.resolve("node/node_modules"))) {
+            new Program("npm", "ci", "--silent")
+                    .in(Program.copy("node", folder))
+                    .output();
+        }
+        return folder.resolve("node");
     }
 
     private static Program java(String classPath, String main, String bearer) {

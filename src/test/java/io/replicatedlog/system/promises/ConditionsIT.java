@@ -39,6 +39,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
     private static final Set<String> OTHER_CHANGES = Set.of(
             "/api/v1/appends",
             "/api/v1/ingest/{name}",
+            "/api/v1/ingest/{name}/v1/logs",
             "/api/v1/trim",
             "/api/v1/cluster/primary",
             "/api/v1/cluster/nodes");
@@ -162,8 +163,8 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
     @Test
     void shouldRefuseConditionsOfOtherChanges() {
         ApiDescription.operations()
-                .filter(one ->
-                        OTHER_CHANGES.contains(one.path()) && !one.method().equals("GET"))
+                .filter(one -> OTHER_CHANGES.contains(one.path())
+                        && !Set.of("GET", "HEAD").contains(one.method()))
                 .forEach(one -> assertThat(Download.curl(List.of(
                                         "-X",
                                         one.method(),
@@ -175,7 +176,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
                                 .finish()
                                 .output())
                         .as("%s %s", one.method(), one.path())
-                        .contains("invalid-condition"));
+                        .contains(one.path().endsWith("/v1/logs") ? "If-Match" : "invalid-condition"));
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class Shop {
         streams.appendToStream("java", new Append().messages(List.of("paid")).w(new AppendW(3)), null, null, null, null, null, null, null, null);
         Append shipped = new Append().addEntriesItem(new AppendEntriesInner().stream("java").message("shipped"));
         new LogApi(client).append(shipped, null, null, null, "a-key", null, null, null);
-        streams.ingest("java", Map.of("order", 17), null, null, null, null, null);
+        streams.ingest("java", Map.of("order", 17), null, "keep", null, null, null, null);
 
         for (int pages = 0; pages < 2; pages++) {
             StreamEntries page = streams.readStream("java", from, 2, "linearizable", null, null, null, "json", null, null, null, null);

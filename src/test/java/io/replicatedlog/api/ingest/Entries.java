@@ -1,0 +1,32 @@
+package io.replicatedlog.api.ingest;
+
+import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeConfigReader;
+import jakarta.json.Json;
+import jakarta.json.JsonString;
+import java.io.ByteArrayInputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The entries of the appends that a body becomes. */
+final class Entries {
+
+    private Entries() {}
+
+    static NodeConfig.Bounds bounds(Map<String, String> settings) {
+        return new NodeConfigReader(name -> Optional.ofNullable(settings.get(name)), 1 << 30, type -> false)
+                .read()
+                .bounds();
+    }
+
+    static List<String> of(List<byte[]> appends) {
+        return appends.stream()
+                .flatMap(json -> Json.createReader(new ByteArrayInputStream(json))
+                        .readObject()
+                        .getJsonArray("messages")
+                        .getValuesAs(JsonString::getString)
+                        .stream())
+                .toList();
+    }
+}
