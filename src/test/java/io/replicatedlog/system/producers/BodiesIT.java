@@ -1,0 +1,341 @@
+package io.replicatedlog.system.producers;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.Pause;
+import io.replicatedlog.system.fixture.RawHttp;
+import io.replicatedlog.system.fixture.SharedCluster;
+import jakarta.json.JsonObject;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.reflect.AnnotatedElement;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/**
+ * Every route with a body gives the same answer and the same entries, however the body is compressed and cut into packets. One
+ * more node runs on the newest Java under {@code /usr/lib/jvm}, or on that of {@code OTHER_JAVA_HOME}. It also sends its own
+ * log lines with OTLP, and keeps invalid events by its setting.
+ */
+class BodiesIT extends SharedCluster.HealedBeforeEach {
+
+    private static final String JSON = "application/json";
+    private static final String LINES = "application/x-ndjson";
+    private static final List<String> TWO = List.of("Zoë", "€");
+    private static final String TELEMETRY = "liberty";
+    private static final String STRANGER = "00000000-0000-0001-0000-000000000001";
+
+    /** Long enough for the node to find no more bytes. */
+    private static final int PACKET_GAP_MS = 3;
+
+    private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
+
+    /** @param answer a part of the answer that only the whole body gives */
+    record Route(String path, String type, byte[] body, String answer, List<String> entries) {
+
+        static Route storing(String path, String type, String body, List<String> entries) {
+            return new Route("/api/v1" + path, type, body.getBytes(UTF_8), "HTTP/1.1 200", entries);
+        }
+
+        static Route answering(String path, String body, String answer) {
+            return new Route("/api" + path, JSON, body.getBytes(UTF_8), answer, List.of());
+        }
+
+        @Override
+        public String toString() {
+            return path + " " + type;
+        }
+    }
+
+    private static final List<String> RECORDS = List.of("{\"body\":\"Zoë\"}", "{\"body\":\"€\"}");
+
+    /** Commands and calls between nodes get a body whose refusal depends on its last member. */
+    static final List<Route> ROUTES = List.of(
+            Route.storing("/append", JSON, "{\"messages\":[\"Zoë\",\"€\"]}", TWO),
+            Route.storing("/append", LINES, "\"Zoë\"\n\"€\"\n", TWO),
+            Route.storing("/streams/{name}", JSON, "{\"messages\":[\"Zoë\",\"€\"]}", TWO),
+            Route.storing("/streams/{name}", LINES, "\"Zoë\"\n\"€\"\n", TWO),
+            Route.storing("/appends", LINES, "{\"message\":\"Zoë\"}\n{\"message\":\"€\"}\n", TWO),
+            Route.storing("/ingest/{name}", LINES, "{\"body\":\"Zoë\"}\n{\"body\":\"€\"}\n", RECORDS),
+            Route.storing("/ingest/{name}?split=lines", "text/plain", "Zoë\n€\n", TWO),
+            Route.storing("/ingest/{name}/v1/logs", JSON, """
+                    {"resourceLogs":[{"scopeLogs":[{"logRecords":[
+                      {"body":{"stringValue":"Zoë"}},{"body":{"stringValue":"€"}}]}]}]}""", RECORDS),
+            new Route("/api/v1/ingest/{name}/v1/logs", "application/x-protobuf", protobuf(), "HTTP/1.1 200", RECORDS),
+            Route.answering("/v1/trim", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
+            Route.answering("/v1/cluster/primary", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
+            Route.answering("/v1/cluster/nodes", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
+            Route.answering("/v1/internal/replicate", "{\n\"message\":\"Zoë\"}", "\\\"order\\\""),
+            Route.answering("/v1/internal/promise", "{\n\"Zoë\":1,\"epoch\":0}", "at least 1"),
+            Route.answering("/v1/internal/question", "{\n\"Zoë\":1,\"candidate\":\"" + STRANGER + "\"}", "\\\"url\\\""),
+            Route.answering("/v1/internal/stand", "{\n\"Zoë\":1,\"logId\":\"" + STRANGER + "\"}", "\\\"epoch\\\""),
+            Route.answering("/test/replication_block", "{\n\"Zoë\":1,\"enable\":false}", "{\"enabled\":false}"));
+
+    /** The first has no body, the second exists only while a node warms up, and the third deletes the log. */
+    private static final Set<String> NOT_SENT =
+            Set.of("/api/v1/internal/read-index", "/api/v1/internal/warm-up", "/api/test/clean");
+
+    private static Optional<Path> otherJava;
+    private static LibertyNode other;
+
+    @BeforeAll
+    static void startOtherNode() throws IOException {
+        otherJava = otherJava();
+        other = LibertyCluster.coldNode(
+                "bodies",
+                "other",
+                Map.of(
+                        "JAVA_HOME", otherJava.map(Path::toString).orElse(System.getProperty("java.home")),
+                        "JVM_ARGS", "-XX:TieredStopAtLevel=1",
+                        "REPLICATEDLOG_TESTING_API_ENABLED", "true",
+                        "REPLICATEDLOG_INGEST_INVALID", "keep",
+                        "TELEMETRY", "on",
+                        "OTEL_SDK_DISABLED", "false",
+                        "OTEL_TRACES_EXPORTER", "none",
+                        "OTEL_METRICS_EXPORTER", "none",
+                        "OTEL_LOGS_EXPORTER", "otlp"));
+        other.configure(Map.of(
+                "OTEL_SERVICE_NAME", "other-node",
+                "OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf",
+                "OTEL_EXPORTER_OTLP_COMPRESSION", "gzip",
+                "OTEL_EXPORTER_OTLP_ENDPOINT", cluster.secondary(1).url() + "/api/v1/ingest/" + TELEMETRY));
+        other.launch().awaitReady();
+        await().atMost(Duration.ofSeconds(60)).until(other::leads);
+    }
+
+    @AfterAll
+    static void stopOtherNode() {
+        other.close();
+    }
+
+    @Test
+    void shouldHaveEveryRouteWithABodyInTheTable() {
+        Stream<String> routes = new ClassFileImporter()
+                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.replicatedlog").stream()
+                        .filter(type -> type.isAnnotatedWith(jakarta.ws.rs.Path.class) && !type.isInterface())
+                        .map(JavaClass::reflect)
+                        .flatMap(resource -> Stream.of(resource.getDeclaredMethods()))
+                        .filter(method ->
+                                Stream.of(POST.class, PUT.class, PATCH.class).anyMatch(method::isAnnotationPresent))
+                        .map(method -> "/api" + path(method.getDeclaringClass()) + path(method));
+
+        assertThat(routes)
+                .hasSameElementsAs(Stream.concat(
+                                ROUTES.stream().map(route -> route.path().split("\\?")[0]), NOT_SENT.stream())
+                        .toList());
+    }
+
+    private static String path(AnnotatedElement element) {
+        jakarta.ws.rs.Path path = element.getAnnotation(jakarta.ws.rs.Path.class);
+        return path == null ? "" : path.value();
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROUTES")
+    void shouldReadTheWholeBodyAtThePrimaryAndASecondary(Route route) throws IOException {
+        assertEveryCut(route, cluster.primary());
+        assertEveryCut(route, cluster.secondary(1));
+    }
+
+    @ParameterizedTest
+    @FieldSource("ROUTES")
+    void shouldReadTheWholeBodyOnAnotherJava(Route route) throws IOException {
+        assumeTrue(otherJava.isPresent(), "No other Java is under /usr/lib/jvm; set OTHER_JAVA_HOME to Java 25");
+        assertThat(other.log()).contains("version " + version(otherJava.orElseThrow()));
+
+        assertEveryCut(route, other);
+    }
+
+    @Test
+    void shouldStoreTheLogLinesOfOpenLiberty() {
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(() -> assertThat(primary.messages(TELEMETRY))
+                        .anySatisfy(entry -> assertThat(entry)
+                                .contains("\"service.name\":\"other-node\"", "\"severityText\":", "CWWKF0011I")));
+    }
+
+    @Test
+    void shouldKeepInvalidEventsByTheSettingUnlessARequestRefusesThem() {
+        LogClient client = other.client();
+        String body = "{\"ratio\":nan}\n{}";
+
+        assertThat(client.post("/api/v1/ingest/kept?invalid=refuse", body).status())
+                .isEqualTo(422);
+        assertThat(client.post("/api/v1/ingest/kept?timeout=30s", body).body()).contains("\"keptAsText\":1");
+        assertThat(client.messages("kept")).containsExactly("{\"ratio\":nan}", "{}");
+    }
+
+    private static void assertEveryCut(Route route, LibertyNode node) throws IOException {
+        LogClient reader = (node == other ? other : cluster.primary()).client();
+        byte[] body = route.body();
+        int inCharacter = new String(body, ISO_8859_1).indexOf('\u00c3') + 1;
+        int afterLine = new String(body, ISO_8859_1).indexOf('\n') + 1;
+        List<byte[]> members = new ArrayList<>();
+        for (byte[] part : cut(
+                body, Math.min(afterLine, inCharacter), inCharacter, inCharacter, Math.max(afterLine, inCharacter))) {
+            members.add(gzip(part)); // some are empty
+        }
+        byte[] all = join(members);
+        int first = members.get(0).length;
+        byte[] single = gzip(body);
+        List<Sending> whole = List.of(
+                new Sending("one packet", false, List.of(body)),
+                new Sending("cut in a character", false, cut(body, 1, inCharacter, body.length - 1)),
+                new Sending("gzip, cut in header, data and trailer", true, cut(single, 1, 12, single.length - 3)),
+                new Sending("members in one packet", true, List.of(all)),
+                new Sending("cut between members", true, members),
+                new Sending("cut around the end of a member", true, cut(all, first - 1, first + 1, all.length - 8)));
+        List<Sending> broken = List.of(
+                new Sending("half a member", true, List.of(single, Arrays.copyOf(single, 5))),
+                new Sending("text after a member", true, List.of(single, "more".getBytes(UTF_8))));
+
+        for (boolean isChunked : List.of(false, true)) {
+            for (Sending sending : whole) {
+                long end = reader.end();
+                String what = sending.name() + (isChunked ? ", chunked," : "") + " at " + node.name();
+                assertThat(sending.send(route, node, isChunked)).as(what).contains(route.answer());
+                assertThat(entries(reader, end)).as(what).isEqualTo(route.entries());
+            }
+            for (Sending sending : broken) {
+                long end = reader.end();
+                assertThat(sending.send(route, node, isChunked))
+                        .as(sending.name())
+                        .containsAnyOf("incomplete", "not valid gzip");
+                assertThat(entries(reader, end)).as(sending.name()).isEmpty();
+            }
+        }
+    }
+
+    private static List<String> entries(LogClient reader, long from) {
+        return reader
+                .get("/api/v1/entries?from=" + from)
+                .json()
+                .getJsonArray("entries")
+                .getValuesAs(JsonObject.class)
+                .stream()
+                .filter(entry -> !TELEMETRY.equals(entry.getString("stream", "")))
+                .map(entry -> entry.getString("message"))
+                .toList();
+    }
+
+    /** @param packets each is also a chunk */
+    private record Sending(String name, boolean isGzip, List<byte[]> packets) {
+
+        /** @return the whole answer */
+        String send(Route route, LibertyNode node, boolean isChunked) throws IOException {
+            try (Socket socket = RawHttp.connect(node)) {
+                socket.setTcpNoDelay(true);
+                OutputStream out = socket.getOutputStream();
+                out.write(("POST " + route.path().replace("{name}", "cut") + " HTTP/1.1\r\nHost: localhost\r\n"
+                                + "Connection: close\r\nContent-Type: " + route.type() + "\r\n"
+                                + (isGzip ? "Content-Encoding: gzip\r\n" : "")
+                                + (isChunked ? "Transfer-Encoding: chunked" : "Content-Length: " + join(packets).length)
+                                + "\r\n\r\n")
+                        .getBytes(UTF_8));
+                for (int i = 0; i < packets.size(); i++) {
+                    Pause.ofMs(i == 0 ? 0 : PACKET_GAP_MS);
+                    out.write(isChunked ? chunk(packets.get(i), i == packets.size() - 1) : packets.get(i));
+                }
+                return new String(socket.getInputStream().readAllBytes(), UTF_8);
+            }
+        }
+
+        private static byte[] chunk(byte[] packet, boolean isLast) {
+            return join(List.of(
+                    (Integer.toHexString(packet.length) + "\r\n").getBytes(UTF_8),
+                    packet,
+                    (isLast ? "\r\n0\r\n\r\n" : "\r\n").getBytes(UTF_8)));
+        }
+    }
+
+    private static List<byte[]> cut(byte[] bytes, int... places) {
+        return IntStream.rangeClosed(0, places.length)
+                .mapToObj(i -> Arrays.copyOfRange(
+                        bytes, i == 0 ? 0 : places[i - 1], i == places.length ? bytes.length : places[i]))
+                .toList();
+    }
+
+    private static byte[] join(List<byte[]> parts) {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        parts.forEach(all::writeBytes);
+        return all.toByteArray();
+    }
+
+    private static byte[] gzip(byte[] content) throws IOException {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream gzip = new GZIPOutputStream(packed)) {
+            gzip.write(content);
+        }
+        return packed.toByteArray();
+    }
+
+    private static byte[] protobuf() {
+        ExportLogsServiceRequest.Builder request = ExportLogsServiceRequest.newBuilder();
+        TWO.forEach(text -> request.addResourceLogsBuilder()
+                .addScopeLogsBuilder()
+                .addLogRecordsBuilder()
+                .setBody(AnyValue.newBuilder().setStringValue(text)));
+        return request.build().toByteArray();
+    }
+
+    private static Optional<Path> otherJava() throws IOException {
+        String named = System.getenv("OTHER_JAVA_HOME");
+        Path installed = Path.of("/usr/lib/jvm");
+        if (named != null || !Files.isDirectory(installed)) {
+            return Optional.ofNullable(named).map(Path::of);
+        }
+        try (Stream<Path> homes = Files.list(installed)) {
+            return homes.filter(home -> Files.exists(home.resolve("release")))
+                    .filter(home -> version(home) >= 17
+                            && version(home) != Runtime.version().feature())
+                    .max(Comparator.comparingInt(BodiesIT::version));
+        }
+    }
+
+    private static int version(Path javaHome) {
+        try {
+            return VERSION.matcher(Files.readString(javaHome.resolve("release")))
+                    .results()
+                    .mapToInt(found -> Integer.parseInt(found.group(1)))
+                    .findFirst()
+                    .orElse(0);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
