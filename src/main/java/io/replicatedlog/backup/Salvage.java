@@ -29,7 +29,7 @@ public final class Salvage {
     /** The last entry that was written; {@code null} before the first. */
     private Entry last;
 
-    /** @param lost a line for each range of entries that are not intact */
+    /** @param lost a line for each range of entries that are not intact, or doubtful */
     public record Result(Content content, List<String> lost) {}
 
     private Salvage(OutputStream out) {
@@ -56,7 +56,18 @@ public final class Salvage {
         long knownEnd = scan.knownEnd();
         boolean isTorn = ends[0] < ends[1] && ends[0] >= knownEnd; // by a crash, so that it was never acknowledged
         long end = Math.max(knownEnd, isTorn ? ends[0] : ends[1] + (ends[0] < ends[1] ? 1 : 0));
-        scan.read(records -> salvage.add(records, end));
+        scan.read(new DirectoryScan.Reader() {
+            @Override
+            public void read(Records records) throws IOException {
+                salvage.add(records, end);
+            }
+
+            @Override
+            public void doubt(long from, long until, boolean isKept) {
+                salvage.lost.add("Doubtful, and " + (isKept ? "in the backup" : "left out") + ": records with "
+                        + offsets(from, until) + ", which may be part of a damaged entry's message");
+            }
+        });
         salvage.fillBefore(new Entry(end, 0, 0, "", ""));
         if (isTorn) {
             salvage.lost.add("Left out, because its end is missing: the append at offset " + end);
@@ -91,8 +102,7 @@ public final class Salvage {
         if (from == next.offset()) {
             return;
         }
-        lost.add("Lost, and empty in the backup: "
-                + (from + 1 == next.offset() ? "offset " + from : "offsets " + from + " to " + (next.offset() - 1)));
+        lost.add("Lost, and empty in the backup: " + offsets(from, next.offset()));
         long firstOfNext = next.offset() - RecordFormat.index(next.group());
         for (long offset = from; offset < next.offset(); offset++) {
             boolean isOfNext = offset >= firstOfNext;
@@ -111,6 +121,10 @@ public final class Salvage {
                 throw new IOException("The intact entries do not fit together at offset " + offset, e);
             }
         }
+    }
+
+    private static String offsets(long from, long end) {
+        return from + 1 == end ? "offset " + from : "offsets " + from + " to " + (end - 1);
     }
 
     private void append(Records records) throws IOException {

@@ -14,8 +14,6 @@ import java.util.OptionalLong;
  */
 final class DamagedSegment {
 
-    private static final int RUN_BYTES = 1024 * 1024;
-
     private final DiskFile file;
     private final long first;
     private final long size;
@@ -53,30 +51,6 @@ final class DamagedSegment {
         return place.isPresent() && place.get().offset() == from
                 ? read(place.get(), maxEntries, maxBytes)
                 : Records.empty(from);
-    }
-
-    /**
-     * Reads all intact records. With no other copy of the log, the records after damage count even if they lead to no
-     * known place, because the end of the file is damaged too.
-     */
-    void readAll(DirectoryScan.Reader reader) throws IOException {
-        Optional<SegmentIndex.Place> next = Optional.of(new SegmentIndex.Place(first, 0));
-        while (next.isPresent() && next.get().position() < size) {
-            SegmentIndex.Place place = next.get();
-            Records intact = read(place, Integer.MAX_VALUE, RUN_BYTES);
-            if (intact.isEmpty()) {
-                next = afterDamage(place);
-            } else {
-                reader.read(intact);
-                next = Optional.of(new SegmentIndex.Place(intact.end(), place.position() + intact.sizeInBytes()));
-            }
-        }
-    }
-
-    /** The nearest record that may follow a damaged one. */
-    private Optional<SegmentIndex.Place> afterDamage(SegmentIndex.Place place) throws IOException {
-        Optional<SegmentIndex.Place> byLength = records.following(place).filter(next -> next.position() < size);
-        return byLength.isPresent() ? byLength : records.next(new SegmentIndex.Tip(place.offset(), place.position()));
     }
 
     private Records read(SegmentIndex.Place from, int maxEntries, int maxBytes) throws IOException {

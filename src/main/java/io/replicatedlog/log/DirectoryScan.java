@@ -24,6 +24,13 @@ public final class DirectoryScan {
     /** Receives records in the order of their offsets; there may be gaps between two calls. */
     public interface Reader {
         void read(Records records) throws IOException;
+
+        /**
+         * Reports intact records that may be the bytes of a damaged entry's message.
+         *
+         * @param isKept whether {@link #read} receives them
+         */
+        default void doubt(long from, long end, boolean isKept) {}
     }
 
     /** @throws IOException if the directory cannot be read, or has no log */
@@ -61,20 +68,16 @@ public final class DirectoryScan {
 
     /** Reads the intact records from the start on, each offset once. */
     public void read(Reader reader) throws IOException {
-        long[] next = {start()};
+        long durable = knownEnd();
+        Unseen unseen = new Unseen(reader, start());
         for (long first : segments) {
             Long following = segments.higher(first);
-            if (following != null && following <= next[0]) {
+            if (following != null && following <= unseen.next) {
                 continue;
             }
             try (DiskFile file = new ReadOnlyFile(FileChannel.open(directory.resolve(Segment.name(first))))) {
                 OptionalLong nextFirst = following == null ? OptionalLong.empty() : OptionalLong.of(following);
-                new DamagedSegment(file, first, nextFirst, content(Segment.indexName(first))).readAll(records -> {
-                    if (records.end() > next[0]) {
-                        pass(records.from(Math.max(records.first(), next[0])), reader);
-                        next[0] = records.end();
-                    }
-                });
+                new SalvagedSegment(file, first, nextFirst, durable, content(Segment.indexName(first))).read(unseen);
             } catch (UncheckedIOException ofReader) {
                 throw ofReader.getCause();
             } catch (AccessDeniedException e) {
@@ -85,11 +88,34 @@ public final class DirectoryScan {
         }
     }
 
-    private static void pass(Records records, Reader reader) {
-        try {
-            reader.read(records);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+    /** Passes on the offsets that the reader has not received yet. Throws a failure of the reader unchecked. */
+    private static final class Unseen implements Reader {
+
+        private final Reader reader;
+        private long next;
+
+        Unseen(Reader reader, long next) {
+            this.reader = reader;
+            this.next = next;
+        }
+
+        @Override
+        public void read(Records records) {
+            if (records.end() > next) {
+                try {
+                    reader.read(records.from(Math.max(records.first(), next)));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                next = records.end();
+            }
+        }
+
+        @Override
+        public void doubt(long from, long end, boolean isKept) {
+            if (!isKept || end > next) {
+                reader.doubt(isKept ? Math.max(from, next) : from, end, isKept);
+            }
         }
     }
 

@@ -26,6 +26,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SalvageTest {
 
+    /** The offset of an entry whose message contains a record. */
+    private static final int CARRIER = 5;
+
+    /** The length field of that entry is 2,048 + 64. */
+    private static final int CARRIER_BYTES = 2048 + 64 + Integer.BYTES - RecordFormat.HEADER_BYTES;
+
     @TempDir
     private Path folder;
 
@@ -89,6 +95,115 @@ class SalvageTest {
 
         assertThat(salvage()).containsExactly("Left out, because its end is missing: the append at offset 1");
         assertThat(salvaged).extracting(Entry::message).containsExactly("whole");
+    }
+
+    @Test
+    void shouldTakeNoRecordFromAMessageWhicheverBitOfItsEntryFlips() throws IOException {
+        for (int forgedOffset : new int[] {CARRIER + 1, CARRIER + 30}) {
+            byte[] whole = writeWithForgery(50, forgedOffset);
+            for (int bit = 0; bit < 8 * RecordFormat.HEADER_BYTES; bit++) {
+                byte[] bytes = whole.clone();
+                bytes[position(CARRIER) + bit / 8] ^= (byte) (1 << bit % 8);
+                Files.write(segments().get(0), bytes);
+
+                assertThat(salvage())
+                        .as("bit %d", bit)
+                        .containsExactly("Lost, and empty in the backup: offset " + CARRIER);
+                assertIntactExcept(CARRIER);
+            }
+        }
+    }
+
+    @Test
+    void shouldTakeNoRecordFromAMessageWhereverItsWriteIsTorn() throws IOException {
+        byte[] whole = writeWithForgery(CARRIER + 1, CARRIER + 1);
+        for (boolean isZeroed : new boolean[] {false, true}) {
+            for (int length = whole.length - 150; length < whole.length; length++) {
+                Files.write(
+                        segments().get(0),
+                        Arrays.copyOf(Arrays.copyOf(whole, length), isZeroed ? whole.length : length));
+
+                List<String> lines = salvage();
+
+                assertIntactExcept(CARRIER);
+                if (length == whole.length - 1 && !isZeroed) {
+                    assertThat(lines)
+                            .anyMatch(line -> line.startsWith("Doubtful, and left out: records with offset 6,"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldPreferRecordsThatLeadToTheEndAfterAWipedHeader() throws IOException {
+        byte[] bytes = writeWithForgery(50, CARRIER + 30);
+        wipeHeader(bytes, CARRIER);
+        Files.write(segments().get(0), bytes);
+
+        assertThat(salvage())
+                .hasSize(2)
+                .first()
+                .asString()
+                .startsWith("Doubtful, and left out: records with offset 35,");
+        assertIntactExcept(CARRIER);
+    }
+
+    @Test
+    void shouldKeepAndListTheRecordsBetweenTwoWipedHeaders() throws IOException {
+        byte[] bytes = writeWithForgery(50, CARRIER + 30);
+        wipeHeader(bytes, CARRIER);
+        wipeHeader(bytes, 45);
+        Files.write(segments().get(0), bytes);
+
+        assertThat(salvage())
+                .anyMatch(line -> line.startsWith("Doubtful, and in the backup: records with offsets 6 to 44,"));
+        assertIntactExcept(CARRIER, 45);
+    }
+
+    @Test
+    void shouldProveTheRecordsAfterAnOverwrittenLengthByTheChecksum() throws IOException {
+        byte[] bytes = writeWithForgery(50, CARRIER + 1);
+        bytes[position(CARRIER) + 1] = 0x7F;
+        Files.write(segments().get(0), Arrays.copyOf(bytes, bytes.length - 1));
+
+        salvage();
+
+        assertIntactExcept(CARRIER, 49);
+    }
+
+    /** Writes one segment. The message of the entry {@link #CARRIER} has a valid record shortly before its end. */
+    private byte[] writeWithForgery(int count, long forgedOffset) throws IOException {
+        byte[] forged = RecordFormat.encode(new Entry(forgedOffset, 1, 0, "", "forged"));
+        byte[] carrier = new byte[CARRIER_BYTES];
+        Arrays.fill(carrier, (byte) 'x');
+        // After 2,048 bytes of the record, so that one flipped bit makes its length point to the forgery.
+        System.arraycopy(forged, 0, carrier, 2048 + Integer.BYTES - RecordFormat.HEADER_BYTES, forged.length);
+        data = Files.createTempDirectory(folder, "data");
+        try (Disk disk = new DirectoryDisk(data);
+                SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(1 << 20, 0))) {
+            for (int offset = 0; offset < count; offset++) {
+                log.append(1, 0, new byte[0], List.of(offset == CARRIER ? carrier : "plain".getBytes(UTF_8)));
+            }
+            log.force();
+            written = SampleRecords.list(log);
+        }
+        return Files.readAllBytes(segments().get(0));
+    }
+
+    private static int position(int offset) {
+        return offset * (RecordFormat.HEADER_BYTES + "plain".length())
+                + (offset > CARRIER ? CARRIER_BYTES - "plain".length() : 0);
+    }
+
+    private static void wipeHeader(byte[] segment, int offset) {
+        Arrays.fill(segment, position(offset), position(offset) + RecordFormat.HEADER_BYTES, (byte) 0);
+    }
+
+    private void assertIntactExcept(int... lost) {
+        List<String> expected =
+                new ArrayList<>(written.stream().map(Entry::message).toList());
+        Arrays.stream(lost).forEach(offset -> expected.set(offset, ""));
+        assertThat(salvaged.stream().map(Entry::message).toList()).isEqualTo(expected);
     }
 
     @Test
