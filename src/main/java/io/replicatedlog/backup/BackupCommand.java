@@ -3,7 +3,6 @@ package io.replicatedlog.backup;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -38,14 +37,17 @@ public final class BackupCommand {
                 new FileOutputStream(FileDescriptor.out),
                 System.out::println,
                 System.err::println,
-                System.err::println);
+                System.err::println,
+                state -> {});
         try {
             switch (command) {
                 case "save/2" ->
-                    backups.save(BackupSource.of(arguments[1], System.getenv("TOKEN"), isConfirmed), arguments[2]);
+                    backups.save(
+                            () -> BackupSource.of(arguments[1], System.getenv("TOKEN"), isConfirmed), arguments[2]);
                 case "check/1" -> backups.check(arguments[1]);
                 case "restore/2" ->
-                    backups.restore(arguments[1], Path.of(arguments[2]), System.getenv("REPLICATEDLOG_RETENTION_MS"));
+                    backups.restore(
+                            arguments[1], FileNames.path(arguments[2]), System.getenv("REPLICATEDLOG_RETENTION_MS"));
                 default -> {
                     System.err.println(
                             "Usage: save [" + COMMITTED + "] URL FILE | check FILE | restore FILE DIRECTORY");

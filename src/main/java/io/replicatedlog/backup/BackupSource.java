@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
@@ -19,13 +20,17 @@ import java.util.regex.Pattern;
  * @param url of any node
  * @param token for clusters that require authentication
  * @param isConfirmed whether a majority must confirm the end; otherwise the backup has what the node knows to be committed
+ * @param timeout for connecting, and for each read
  */
-public record BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
+public record BackupSource(URI url, Optional<String> token, boolean isConfirmed, Duration timeout) {
 
-    /** For connecting, and for each read. */
-    private static final int TIMEOUT_MS = 30_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final int MAX_ANSWER_BYTES = 1024 * 1024;
+
+    public BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
+        this(url, token, isConfirmed, TIMEOUT);
+    }
 
     /**
      * Checks what an operator has typed. No message repeats a token or a password.
@@ -108,8 +113,9 @@ public record BackupSource(URI url, Optional<String> token, boolean isConfirmed)
         String prefix = url.getRawPath().replaceFirst("/api/v1/.*|/+$", ""); // of a proxy
         HttpURLConnection connection =
                 (HttpURLConnection) url.resolve(prefix + path).toURL().openConnection();
-        connection.setConnectTimeout(TIMEOUT_MS);
-        connection.setReadTimeout(TIMEOUT_MS);
+        int timeoutMs = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
+        connection.setConnectTimeout(timeoutMs);
+        connection.setReadTimeout(timeoutMs);
         token.ifPresent(sent -> connection.setRequestProperty("Authorization", "Bearer " + sent));
         return connection;
     }

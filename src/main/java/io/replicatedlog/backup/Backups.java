@@ -4,6 +4,7 @@ import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
 import java.io.BufferedOutputStream;
 import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The operator's tasks with backups, and their reports. The file {@code -} is standard input or output.
@@ -23,29 +25,54 @@ import java.util.function.Consumer;
  * @param results receives lines for standard output
  * @param notes receives lines for standard error
  * @param progress receives a line every few seconds
+ * @param reached receives a description of what a sudden end would leave behind, whenever that changes
  */
 public record Backups(
-        InputStream in, OutputStream out, Consumer<String> results, Consumer<String> notes, Consumer<String> progress) {
+        InputStream in,
+        OutputStream out,
+        Consumer<String> results,
+        Consumer<String> notes,
+        Consumer<String> progress,
+        Consumer<String> reached) {
 
     public static final String STANDARD = "-";
 
-    /** Creates or extends a backup. */
-    public void save(BackupSource node, String file) throws IOException {
-        Save save = new Save(node, progress("Saving"));
+    /**
+     * Creates or extends a backup.
+     *
+     * @param node called once a pipe is open, so that its reader also ends if no node answers
+     */
+    public void save(Supplier<BackupSource> node, String file) throws IOException {
+        Target target = Target.of(file);
+        String advice = target == Target.FILE ? "; the next backup continues " + file : "";
+        Consumer<Records> saving = progress("Saving")
+                .andThen(records -> reached.accept("the backup is interrupted at offset " + records.first() + advice));
+        reached.accept("no entry was saved");
         try {
-            if (file.equals(STANDARD)) {
-                notes.accept(holds(file, save.to(out)));
+            if (target == Target.FILE) {
+                Content content = new Save(node.get(), saving).to(Path.of(file));
+                reached.accept("the backup is complete");
+                results.accept(holds(file, content));
             } else {
-                results.accept(holds(file, save.to(Path.of(file))));
+                try (Outlet outlet = outlet(target, file)) {
+                    notes.accept(holds(STANDARD, new Save(node.get(), saving).to(outlet)));
+                }
             }
         } catch (DamagedBackupException e) {
             throw named(file, e);
         }
     }
 
+    private Outlet outlet(Target target, String file) throws IOException {
+        return target == Target.PIPE ? new Outlet(new FileOutputStream(file), true) : new Outlet(out, false);
+    }
+
     /** Checks every byte of a backup. */
     public void check(String file) throws IOException {
-        BackupFile.Reader reader = progress("Checking")::accept;
+        reached.accept("no entry was checked");
+        BackupFile.Reader reader = progress("Checking")
+                        .andThen(records -> reached.accept("the backup is checked only before offset " + records.end()))
+                ::accept;
         try {
             if (isStream(file)) {
                 try (InputStream stream = open(file)) {
@@ -67,11 +94,15 @@ public record Backups(
     public void restore(String file, Path directory, String retentionMs) throws IOException {
         Consumer<Content> warning = content -> RetentionWarning.of(content, retentionMs, System.currentTimeMillis())
                 .ifPresent(notes);
+        reached.accept("no entry was restored");
+        Consumer<Records> restoring = progress("Restoring")
+                .andThen(records -> reached.accept("the restore is interrupted at offset " + records.end() + "; empty "
+                        + directory + " before the next one"));
         Content restored;
         try {
             if (isStream(file)) {
                 try (InputStream stream = open(file)) {
-                    restored = Restore.run(stream, directory, progress("Restoring"));
+                    restored = Restore.run(stream, directory, restoring);
                 }
                 warning.accept(restored);
             } else {
@@ -79,20 +110,30 @@ public record Backups(
                     tellLeftOut(Path.of(file), content);
                     warning.accept(content);
                 };
-                restored = Restore.run(Path.of(file), directory, announcement, progress("Restoring"));
+                restored = Restore.run(Path.of(file), directory, announcement, restoring);
             }
         } catch (DamagedBackupException e) {
             throw named(file, e);
         }
+        reached.accept("the restore is complete");
         results.accept(entries(directory + " now has", restored));
     }
 
     /** Writes the intact entries of a data directory to a new backup, and lists the others. */
     public void salvage(Path directory, String file) throws IOException {
-        boolean isStandard = file.equals(STANDARD);
-        Salvage.Result result = isStandard ? salvage(directory, out) : salvage(directory, Path.of(file));
-        Consumer<String> lines = isStandard ? notes : results;
-        lines.accept(holds(file, result.content()));
+        Target target = Target.of(file);
+        reached.accept("the backup is incomplete");
+        Salvage.Result result;
+        if (target == Target.FILE) {
+            result = salvage(directory, Path.of(file));
+        } else {
+            try (Outlet outlet = outlet(target, file)) {
+                result = salvage(directory, outlet);
+            }
+        }
+        reached.accept("the backup is complete, but the list of lost entries is not");
+        Consumer<String> lines = target == Target.FILE ? results : notes;
+        lines.accept(holds(target == Target.FILE ? file : STANDARD, result.content()));
         result.lost().forEach(lines);
     }
 
@@ -100,10 +141,11 @@ public record Backups(
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " exists; name a new file");
         }
-        try (OutputStream backup = new FileTail(file, 0)) {
+        FileTail backup = new FileTail(file, 0, 0);
+        try (backup) {
             return salvage(directory, backup);
         } catch (IOException e) {
-            Files.deleteIfExists(file);
+            backup.discard();
             throw e;
         }
     }
@@ -117,7 +159,7 @@ public record Backups(
 
     /** A pipe can be read only once. */
     private static boolean isStream(String file) {
-        return file.equals(STANDARD) || Files.exists(Path.of(file)) && !Files.isRegularFile(Path.of(file));
+        return file.equals(STANDARD) || Files.exists(FileNames.path(file)) && !Files.isRegularFile(Path.of(file));
     }
 
     private InputStream open(String file) throws IOException {

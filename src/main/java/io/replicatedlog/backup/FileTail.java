@@ -21,15 +21,20 @@ final class FileTail extends OutputStream {
 
     private final Path file;
     private final long position;
+    private final long size;
 
     /** {@code null} before the first write. */
     private FileChannel out;
 
     private boolean isNew;
 
-    FileTail(Path file, long position) {
+    private boolean isChanged;
+
+    /** @param size of the file when the caller examined it; 0 if it was missing. With another size, the first write fails */
+    FileTail(Path file, long position, long size) {
         this.file = file;
         this.position = position;
+        this.size = size;
     }
 
     @Override
@@ -43,10 +48,21 @@ final class FileTail extends OutputStream {
             isNew = Files.notExists(file);
             out = FileChannel.open(file, Set.of(CREATE, WRITE), OwnerOnly.file(file));
             lock();
+            if (out.size() != size) {
+                throw new IOException("Another process has written to " + file + " meanwhile; it is left as it is");
+            }
+            isChanged = true;
             out.truncate(position).position(position);
         }
         for (ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length); rest.hasRemaining(); ) {
             out.write(rest);
+        }
+    }
+
+    /** Deletes the file if this stream has written to it. */
+    void discard() throws IOException {
+        if (isChanged) {
+            Files.deleteIfExists(file);
         }
     }
 

@@ -38,6 +38,14 @@ record Part(UUID log, long from, long previousEpoch, int recordVersion) {
         return magic >= BEGIN && magic < BEGIN + RecordFormat.VERSION;
     }
 
+    /** Returns whether a header may start with these bytes, which are fewer than those of its magic number. */
+    static boolean mayBeginWith(byte[] bytes) {
+        return ByteBuffer.allocate(Integer.BYTES)
+                .putInt(0, BEGIN)
+                .limit(bytes.length)
+                .equals(ByteBuffer.wrap(bytes));
+    }
+
     /** The header with its checksum. */
     ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(BEGIN_BYTES)

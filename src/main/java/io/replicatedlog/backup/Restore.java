@@ -11,11 +11,13 @@ import io.replicatedlog.storage.IdentityFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Creates a node's data directory from a backup. The restored log is a new one: it gets a new id when a node becomes
@@ -26,6 +28,9 @@ public final class Restore {
 
     /** The default limits of a node. A node accepts segments of any size. */
     private static final SegmentedLog.Limits LIMITS = new SegmentedLog.Limits(128 * 1024 * 1024, 0);
+
+    /** The file that {@link DirectoryDisk} creates by itself. */
+    private static final String LOCK = "lock";
 
     private static final long FORCE_BYTES = 64L * 1024 * 1024;
 
@@ -87,13 +92,15 @@ public final class Restore {
 
     private static Content run(Path directory, Consumer<Records> progress, Source source) throws IOException {
         OwnerOnly.createDirectory(directory);
-        try (Disk disk = new DirectoryDisk(directory)) {
-            requireEmpty(disk);
+        requireEmpty(directory); // before the lock, which is a new file
+        try (Disk disk = new OwnFiles(new DirectoryDisk(directory))) {
+            requireEmpty(directory);
             try {
                 Content content = fill(disk, progress, source);
                 for (String name : disk.list()) {
                     OwnerOnly.restrict(directory.resolve(name));
                 }
+                OwnerOnly.restrict(directory.resolve(LOCK));
                 return content;
             } catch (ReplicatedLogException e) {
                 throw delete(disk, new IOException(e.getMessage(), e));
@@ -103,11 +110,18 @@ public final class Restore {
         }
     }
 
-    private static void requireEmpty(Disk disk) throws IOException {
-        List<String> files =
-                disk.list().stream().filter(name -> !isIgnored(name)).toList();
+    private static void requireEmpty(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            throw new IOException(directory + " is not a directory");
+        }
+        List<String> files;
+        try (Stream<Path> all = Files.list(directory)) {
+            files = all.map(file -> file.getFileName().toString())
+                    .filter(name -> !isIgnored(name))
+                    .toList();
+        }
         if (!files.isEmpty()) {
-            throw new IOException(disk.locate("") + " is not empty: it has " + files.get(0)
+            throw new IOException(directory.toAbsolutePath().normalize() + " is not empty: it has " + files.get(0)
                     + (files.size() > 1 ? " and " + (files.size() - 1) + " more" : "")
                     + "; restore the backup into an empty directory");
         }
@@ -174,9 +188,7 @@ public final class Restore {
     private static IOException delete(Disk disk, IOException cause) {
         try {
             for (String name : disk.list()) {
-                if (!isIgnored(name)) {
-                    disk.delete(name);
-                }
+                disk.delete(name);
             }
             disk.force();
         } catch (IOException e) {

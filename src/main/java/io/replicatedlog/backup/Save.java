@@ -32,12 +32,13 @@ final class Save {
      *     end
      */
     Content to(Path file) throws IOException {
-        if (Files.isDirectory(file)) {
-            throw new IOException(file + " is a folder; name a file in it");
-        }
         Path folder = file.toAbsolutePath().getParent();
         if (!Files.isDirectory(folder)) {
             throw new IOException("There is no folder " + folder + "; create it first");
+        }
+        long size = Files.exists(file) ? Files.size(file) : 0;
+        if (size > 0 && size < Integer.BYTES && !Part.mayBeginWith(Files.readAllBytes(file))) {
+            throw DamagedBackupException.at(0, "there is neither a record nor a part");
         }
         // An empty backup is replaced, because it fits no particular log or offset.
         Optional<Content> before = Files.exists(file)
@@ -47,7 +48,7 @@ final class Save {
             requireSameLog(file, before.get().log());
         }
         try (OutputStream out =
-                new FileTail(file, before.map(Content::soundBytes).orElse(0L))) {
+                new FileTail(file, before.map(Content::soundBytes).orElse(0L), size)) {
             return fetch(before, out);
         }
     }

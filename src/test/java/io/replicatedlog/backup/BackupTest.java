@@ -252,7 +252,7 @@ class BackupTest {
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("is not empty: it has something;");
 
-        assertThat(names(data)).containsExactlyInAnyOrder("lock", "something");
+        assertThat(names(data)).containsExactly("something");
     }
 
     /** A new file system has such a directory. */

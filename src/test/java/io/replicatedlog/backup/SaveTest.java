@@ -265,6 +265,30 @@ class SaveTest {
         assertThat(file).hasContent("dear diary");
     }
 
+    @Test
+    void shouldReplaceAFileThatEndsInsideItsFirstHeader() throws IOException {
+        append("a");
+        save();
+        byte[] whole = Files.readAllBytes(file);
+        for (int length = 0; length < Part.BEGIN_BYTES; length += 1 + length / 4) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            save();
+            assertThat(file).hasBinaryContent(whole);
+        }
+    }
+
+    @Test
+    void shouldNeitherChangeNorDiscardAFileThatAppearedMeanwhile() throws IOException {
+        try (FileTail tail = new FileTail(file, 0, 0)) {
+            Files.writeString(file, "dear diary");
+
+            assertThatThrownBy(() -> tail.write(1)).hasMessageContaining("Another process has written");
+            tail.discard();
+        }
+
+        assertThat(file).hasContent("dear diary");
+    }
+
     private BackupFile.Content save() throws IOException {
         return new Save(new BackupSource(node(), Optional.of("secret"), true), records -> {}).to(file);
     }

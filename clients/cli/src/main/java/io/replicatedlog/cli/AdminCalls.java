@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import jakarta.json.Json;
 import jakarta.json.JsonException;
+import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonReaderFactory;
@@ -17,8 +18,11 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,9 +35,15 @@ final class AdminCalls {
 
     static final String CLUSTER = "/api/v1/cluster";
 
+    /** The progress of a change without an answer. */
+    static final String UNKNOWN_OUTCOME = "the change was sent, and may take effect";
+
+    /** The type of a node's own 404. A proxy or a starting server answers without it. */
+    private static final String NO_SUCH_PATH = "urn:replicated-log:problem:not-found";
+
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
-    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration MAX_CHANGE_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(5);
     private static final long PAUSE_MS = 250;
 
@@ -51,6 +61,15 @@ final class AdminCalls {
 
         boolean isSuccess() {
             return status / 100 == 2;
+        }
+
+        boolean isOfPrimary() {
+            return body.getString("role", "").equals("PRIMARY");
+        }
+
+        /** 0 if the node has none. */
+        long epoch() {
+            return body.get("epoch") instanceof JsonNumber epoch ? epoch.longValue() : 0;
         }
 
         boolean isTemporary() {
@@ -90,6 +109,28 @@ final class AdminCalls {
         return result.join();
     }
 
+    /** The state of the primary; of another node if that one cannot tell it. Empty if no answer is a state. */
+    Optional<Answer> best(List<Answer> states) {
+        return states.stream()
+                .filter(answer -> answer.isSuccess() && answer.body().containsKey("role"))
+                .max(Comparator.comparingLong(Answer::epoch).thenComparing(Answer::isOfPrimary))
+                .map(newest -> newest.isOfPrimary()
+                        ? newest
+                        : Optional.of(get(newest.node(), CLUSTER + "/primary").join())
+                                .filter(Answer::isOfPrimary)
+                                .orElse(newest));
+    }
+
+    /** @throws CommandFailure if each given URL has a path below which its node has no API */
+    void requireKnownPath() {
+        Predicate<Answer> isUnknown =
+                answer -> answer.body().getString("type", "").equals(NO_SUCH_PATH);
+        if (states(isUnknown.negate()).stream().allMatch(isUnknown)) {
+            throw new CommandFailure(nodes.get(0) + " is not the URL of a node; remove the path, as in "
+                    + URI.create(nodes.get(0)).resolve("/").toString().replaceFirst("/$", ""));
+        }
+    }
+
     /**
      * Sends a change, and repeats it until it is done: every change can be repeated. Any node forwards it to the primary.
      *
@@ -102,6 +143,7 @@ final class AdminCalls {
         long limitNanos = connection.timeout().toNanos();
         long sinceNanos = System.nanoTime();
         boolean hasAnswered = false;
+        shell.ending().reached(UNKNOWN_OUTCOME);
         while (true) {
             List<Answer> answers = round(method, path, body);
             Answer last = answers.get(answers.size() - 1);
@@ -115,7 +157,7 @@ final class AdminCalls {
             String cause = last.isSuccess() ? unfinished(last.body()) : cause(answers);
             boolean isRefused = !last.isSuccess() && !last.isTemporary();
             if (isRefused || !hasAnswered || System.nanoTime() - sinceNanos > limitNanos) {
-                throw new CommandFailure(cause);
+                throw last.isSuccess() ? new CommandFailure(cause) : failure(answers);
             }
             pause(cause);
         }
@@ -123,9 +165,10 @@ final class AdminCalls {
 
     /** Asks one node after another, until an answer is final. */
     private List<Answer> round(String method, String path, String body) {
+        Duration timeout = Collections.min(List.of(connection.timeout(), MAX_CHANGE_TIMEOUT));
         List<Answer> answers = new ArrayList<>();
         for (String node : nodes) {
-            Answer answer = send(node, method, path, body, CHANGE_TIMEOUT).join();
+            Answer answer = send(node, method, path, body, timeout).join();
             answers.add(answer);
             if (!answer.isTemporary()) {
                 break;
@@ -147,6 +190,11 @@ final class AdminCalls {
             shell.progress("Waiting: " + reason);
         }
         Thread.sleep(PAUSE_MS);
+    }
+
+    static CommandFailure failure(List<Answer> failures) {
+        boolean isUnanswered = failures.stream().allMatch(answer -> answer.status() == 0);
+        return new CommandFailure(cause(failures), isUnanswered ? new ConnectException() : null);
     }
 
     /** The cause of the last refusal; without one, why each node did not answer. */

@@ -5,8 +5,13 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.WriteConcern;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -20,7 +25,19 @@ final class AppendLines implements Callable<Integer> {
     private static final int MAX_MESSAGES_UNDER_WAY = 100_000;
     private static final long MAX_BYTES_UNDER_WAY = 16L * 1024 * 1024;
 
+    /** After a signal, the time for the lines that were read. Docker kills a process after 10 s. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(5);
+
+    /** After that, the time for the client to tell which lines it has sent. */
+    private static final Duration ABORT_LIMIT = Duration.ofSeconds(1);
+
+    /** Ctrl-C also ends the writer of a pipe, perhaps inside a line. The signal gets this time to arrive here too. */
+    private static final long SIGNAL_DELAY_MS = 200;
+
+    private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(5);
+
     private final Shell shell;
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
     @Mixin
     Connection connection;
@@ -40,6 +57,11 @@ final class AppendLines implements Callable<Integer> {
             description = "The nodes' limit for a message. Default: 1048576.")
     int maxLineBytes = 1024 * 1024;
 
+    @Option(
+            names = "--json",
+            description = "Import the lines of read --json. Each entry keeps its stream, unless STREAM is given.")
+    boolean isJson;
+
     AppendLines(Shell shell) {
         this.shell = shell;
     }
@@ -49,6 +71,8 @@ final class AppendLines implements Callable<Integer> {
         if (maxLineBytes < 1) {
             throw connection.misuse("--max-line-bytes must be at least 1");
         }
+        Receipts receipts = new Receipts();
+        shell.ending().reached(receipts::progress);
         try (LogClient log = connection
                 .client()
                 .timeout(connection.timeout(TIMEOUT_SECONDS))
@@ -57,32 +81,58 @@ final class AppendLines implements Callable<Integer> {
                 .endAfterFailure()
                 .build()) {
             Function<String, CompletableFuture<?>> target = target(log);
-            Receipts receipts = new Receipts();
+            shell.ending().onSignal(STOP_LIMIT.plus(ABORT_LIMIT), () -> stop(log, receipts));
             // In a thread of its own, so that a failure ends the command while the input is silent.
             CompletableFuture.runAsync(() -> send(log, target, receipts), AppendLines::startDaemon)
                     .whenComplete((end, failure) -> receipts.inputEnded(failure));
+            while (!receipts.awaitEnd(PROGRESS_PERIOD)) {
+                log.failure().ifPresent(cause -> shell.progress("Waiting: " + cause));
+            }
             receipts.requireAllStored();
         }
         return 0;
     }
 
+    /** Reads no more input, and stores the whole lines that were read. */
+    private void stop(LogClient log, Receipts receipts) {
+        stopped.countDown();
+        try {
+            shell.in().close();
+            if (!receipts.awaitEnd(STOP_LIMIT)) {
+                log.close();
+                receipts.awaitEnd(ABORT_LIMIT);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     private Function<String, CompletableFuture<?>> target(LogClient log) {
         try {
             AppendOptions options = w == null ? new AppendOptions() : new AppendOptions().w(new WriteConcern(w));
-            if (stream == null) {
-                return line -> log.append(line, options).toCompletableFuture();
-            }
-            LogStream named = log.stream(stream);
-            return line -> named.append(line, options).toCompletableFuture();
+            LogStream named = stream == null ? null : log.stream(stream);
+            return line -> {
+                ExportedEntry entry = isJson ? ExportedEntry.parse(line) : null;
+                String message = entry == null ? line : entry.message();
+                LogStream target =
+                        named != null || entry == null || entry.stream().isEmpty() ? named : log.stream(entry.stream());
+                return (target == null ? log.append(message, options) : target.append(message, options))
+                        .toCompletableFuture();
+            };
         } catch (IllegalArgumentException e) {
             throw connection.misuse(e.getMessage());
         }
     }
 
     private void send(LogClient log, Function<String, CompletableFuture<?>> target, Receipts receipts) {
-        InputLines input = new InputLines(shell.in(), maxLineBytes);
+        InputLines input = new InputLines(shell.in(), isJson ? ExportedEntry.maxLineBytes(maxLineBytes) : maxLineBytes);
         try {
             for (String line = input.next(); line != null; line = input.next()) {
+                if (!input.hasLineEnd() && stopped.await(SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS)) {
+                    return;
+                }
                 log.ready().toCompletableFuture().join();
                 long number = receipts.next();
                 if (number == 0) {
@@ -96,6 +146,8 @@ final class AppendLines implements Callable<Integer> {
             }
         } catch (IOException e) {
             throw new CommandFailure("Cannot read the input: " + e.getMessage());
+        } catch (InterruptedException e) {
+            throw new CompletionException(e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.cli.audit.SignerKey;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -17,6 +18,6 @@ final class Audit {
         if (SignerKey.isIn(argument)) {
             throw new CommandFailure("--key takes the name of a file, not the key itself");
         }
-        return Path.of(argument);
+        return FileNames.path(argument);
     }
 }

@@ -19,7 +19,7 @@ final class CheckBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        shell.backups(file, Shell.IN).check(file);
+        shell.backups(file, Shell.IN, shell::show).check(file);
         return 0;
     }
 }

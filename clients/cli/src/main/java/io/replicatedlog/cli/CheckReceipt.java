@@ -35,9 +35,10 @@ final class CheckReceipt implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        shell.ending().reached("the receipt is not confirmed");
         Leaf leaf = Receipt.check(receipt, VerifierKey.ofArgument(verifier));
         boolean isExact = MessageFile.compare(message, leaf);
-        shell.print(message + (isExact ? "" : ", without its last line end or byte-order mark,")
+        shell.show(message + (isExact ? "" : ", without its last line end or byte-order mark,")
                 + " was sealed as entry " + leaf.offset()
                 + (leaf.stream().isEmpty() ? "" : " in stream " + leaf.stream())
                 + ", with the time " + Instant.ofEpochMilli(leaf.timestamp()));

@@ -1,9 +1,13 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Backups;
+import io.replicatedlog.client.OutcomeUnknownException;
+import io.replicatedlog.client.UnavailableException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 
 /** Ends a command with exit status 1, and its message as the only line. */
 final class CommandFailure extends RuntimeException {
@@ -12,6 +16,20 @@ final class CommandFailure extends RuntimeException {
 
     CommandFailure(String message) {
         super(message);
+    }
+
+    CommandFailure(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    /** Returns whether a failure may have its cause on the way to the nodes. */
+    static boolean isUnanswered(Throwable failure) {
+        return Stream.of(ConnectException.class, UnavailableException.class, OutcomeUnknownException.class)
+                .anyMatch(type -> hasCause(failure, type));
+    }
+
+    static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {
+        return failure != null && (type.isInstance(failure) || hasCause(failure.getCause(), type));
     }
 
     /** The cause of any failure, for an operator. */

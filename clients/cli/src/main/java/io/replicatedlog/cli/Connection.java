@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
 import java.io.ByteArrayInputStream;
@@ -151,7 +152,12 @@ final class Connection {
     }
 
     LogClientBuilder client() {
-        return client(urls());
+        List<String> nodes = urls();
+        // The client would repeat its request for the whole time-out, because a starting server also answers with 404.
+        if (nodes.stream().noneMatch(url -> URI.create(url).getRawPath().isEmpty())) {
+            new AdminCalls(shell, this).requireKnownPath();
+        }
+        return client(nodes);
     }
 
     LogClientBuilder client(List<String> nodes) {
@@ -166,7 +172,7 @@ final class Connection {
     }
 
     private Optional<Path> file(Path option, String variable) {
-        return Optional.ofNullable(option).or(() -> shell.variable(variable).map(Path::of));
+        return Optional.ofNullable(option).or(() -> shell.variable(variable).map(FileNames::path));
     }
 
     /** A pipe, as of {@code <(command)}, has its content only once. */

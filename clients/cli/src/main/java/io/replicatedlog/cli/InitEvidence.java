@@ -47,6 +47,7 @@ final class InitEvidence implements Callable<Integer> {
                     command.commandLine(), "--origin must have 1 to 200 characters of ASCII, without spaces and +");
         }
         String name = origin == null ? "replicated-log/" + UUID.randomUUID() : origin;
+        shell.ending().reached("the key and the evidence may be incomplete");
         shell.print(Evidence.create(directory, Audit.keyFile(keyFile), name).toString());
         return 0;
     }

@@ -24,6 +24,7 @@ final class InputLines {
     private int position;
     private int end;
     private long number;
+    private boolean hasEnd;
 
     InputLines(InputStream in, int maxBytes) {
         this.in = in;
@@ -36,7 +37,7 @@ final class InputLines {
      */
     String next() throws IOException {
         number++;
-        boolean hasEnd = gather();
+        hasEnd = gather();
         byte[] bytes = line.toByteArray();
         int mark = BYTE_ORDER_MARK.length;
         int from = number == 1 && bytes.length >= mark && Arrays.equals(bytes, 0, mark, BYTE_ORDER_MARK, 0, mark)
@@ -58,6 +59,11 @@ final class InputLines {
             }
         }
         return text;
+    }
+
+    /** Returns whether a line feed followed the last line. */
+    boolean hasLineEnd() {
+        return hasEnd;
     }
 
     /** Collects the bytes of the next line, and returns whether a line feed follows them. */

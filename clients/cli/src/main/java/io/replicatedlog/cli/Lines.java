@@ -2,32 +2,54 @@ package io.replicatedlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.BufferedWriter;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.OptionalLong;
 
-/** Buffered lines for standard output, in UTF-8. Thread-safe. */
+/** Buffered lines for standard output, in UTF-8. Each write to the stream ends with a whole line. Thread-safe. */
 final class Lines implements AutoCloseable {
 
-    private static final int BUFFER_CHARS = 64 * 1024;
-    private static final int FILE_TYPE = 0xF000;
-    private static final int PIPE = 0x1000;
+    private static final int BUFFER_BYTES = 64 * 1024;
 
-    private final Writer out;
+    private final OutputStream out;
     private final boolean isEscaped;
+    private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+    private long bufferedLines;
+    private long bufferedMark = -1;
 
-    /** The reader of the pipe has ended, as {@code head} does. That is no failure. */
-    static final class ReaderGone extends RuntimeException {
+    /** After a signal, another thread closes this object while the command still writes. Those lines are dropped. */
+    private boolean isClosed;
+
+    /** The first failure; {@code null} for none. Every later call fails too, so that the output has no gap. */
+    private IOException failure;
+
+    private volatile long writtenLines;
+    private volatile long writtenMark = -1;
+
+    /** A write to standard output has failed. */
+    static class WriteFailure extends RuntimeException {
+
         private static final long serialVersionUID = 1;
+
+        WriteFailure(String cause) {
+            super(cause);
+        }
+    }
+
+    /** The reader of the pipe has ended, as {@code head} does. That is no failure of a command whose work is its output. */
+    static final class ReaderGone extends WriteFailure {
+
+        private static final long serialVersionUID = 1;
+
+        ReaderGone() {
+            super("Broken pipe");
+        }
     }
 
     /** @param isEscaped whether lines become {@link #printable} */
     Lines(OutputStream out, boolean isEscaped) {
-        this.out = new BufferedWriter(new OutputStreamWriter(out, UTF_8), BUFFER_CHARS);
+        this.out = out;
         this.isEscaped = isEscaped;
     }
 
@@ -44,41 +66,59 @@ final class Lines implements AutoCloseable {
         return shown.toString();
     }
 
-    synchronized void write(String line) {
-        try {
-            out.write(isEscaped ? printable(line) : line);
-            out.write('\n');
-        } catch (IOException e) {
-            throw failure(e);
+    void write(String line) {
+        write(line, -1);
+    }
+
+    /** @param mark becomes the {@link #writtenMark} once the stream has the line; at least 0 */
+    synchronized void write(String line, long mark) {
+        if (isClosed) {
+            return;
+        }
+        buffer.writeBytes((isEscaped ? printable(line) : line).getBytes(UTF_8));
+        buffer.write('\n');
+        bufferedLines++;
+        bufferedMark = mark;
+        if (buffer.size() >= BUFFER_BYTES) {
+            flush();
         }
     }
 
     synchronized void flush() {
         try {
-            out.flush();
+            if (failure == null && buffer.size() > 0) {
+                buffer.writeTo(out);
+                out.flush();
+                writtenLines = bufferedLines;
+                writtenMark = bufferedMark;
+            }
         } catch (IOException e) {
-            throw failure(e);
+            failure = e;
+        } finally {
+            buffer.reset();
         }
+        if (failure != null) {
+            throw StandardOutput.isBrokenPipe(failure)
+                    ? new ReaderGone()
+                    : new WriteFailure(CommandFailure.explain(failure));
+        }
+    }
+
+    /** The number of lines that the stream certainly has. Never waits. */
+    long writtenLines() {
+        return writtenLines;
+    }
+
+    /** The mark of the last of the {@link #writtenLines}. Never waits. */
+    OptionalLong writtenMark() {
+        long mark = writtenMark;
+        return mark < 0 ? OptionalLong.empty() : OptionalLong.of(mark);
     }
 
     /** Leaves standard output open. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
         flush();
-    }
-
-    private static RuntimeException failure(IOException e) {
-        return "Broken pipe".equals(e.getMessage()) || isPipe()
-                ? new ReaderGone()
-                : new CommandFailure("Cannot write the output: " + e.getMessage());
-    }
-
-    /** The text of an error depends on the user's language. */
-    private static boolean isPipe() {
-        try {
-            return ((Integer) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE) == PIPE;
-        } catch (IOException | UnsupportedOperationException e) {
-            return false;
-        }
     }
 }

@@ -16,11 +16,14 @@ public final class Main {
     public static void main(String[] arguments) throws InterruptedException {
         if (arguments.length == 0) {
             System.exit(NodeProcess.run());
-        } else if (arguments.length == 1 && arguments[0].equals("--version")) {
-            System.out.println(version()); // without the time that the parser needs to start
-        } else {
+            return;
+        }
+        Shell shell = Shell.ofProcess();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> shell.ending().stop(shell::complain), "stop-command"));
+        int status = Program.run(shell, arguments);
+        if (shell.ending().claim()) {
             // The commands have closed everything. An orderly exit would wait 0.3 s for the thread of the HTTP client.
-            Runtime.getRuntime().halt(Program.run(Shell.ofProcess(), arguments));
+            Runtime.getRuntime().halt(status);
         }
     }
 

@@ -20,7 +20,7 @@ final class PrintCompletion implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (Lines out = new Lines(shell.out(), false)) {
+        try (Lines out = shell.lines(false)) {
             out.write(AutoComplete.bash(command.root().name(), command.root().commandLine()));
         }
         return 0;

@@ -1,9 +1,9 @@
 package io.replicatedlog.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.OutputStreamWriter;
+import io.replicatedlog.backup.FileNames;
 import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.logging.Logger;
@@ -43,9 +43,6 @@ final class Program {
     private static final int FAILED = 1;
     private static final int MISUSED = 2;
 
-    /** Libraries write no lines of their own. The field keeps the logger, and so its level, alive. */
-    private static final Logger LIBRARIES = Logger.getLogger("io.replicatedlog");
-
     @Option(
             names = {"-h", "--help"},
             usageHelp = true,
@@ -59,47 +56,75 @@ final class Program {
             description = "Show the version.")
     boolean isVersion;
 
+    /** Libraries write no lines of their own. The field keeps the logger, and so its level, alive. */
+    private static final class Libraries {
+        static final Logger LOG = Logger.getLogger("io.replicatedlog");
+    }
+
     /** @return the exit status */
     static int run(Shell shell, String... arguments) {
-        LIBRARIES.setUseParentHandlers(false);
+        try {
+            if (arguments.length == 1 && arguments[0].equals("--version")) {
+                return show(shell, Main.version()); // without the time that the parser needs to start
+            }
+            StringWriter help = new StringWriter();
+            int status = parser(shell).setOut(new PrintWriter(help)).execute(arguments);
+            return help.toString().isEmpty()
+                    ? status
+                    : show(shell, help.toString().stripTrailing());
+        } catch (Lines.WriteFailure | LinkageError e) {
+            return failed(shell, e);
+        } catch (OutOfMemoryError e) {
+            return fail(shell, FAILED, "Out of memory; give Java a larger heap with -Xmx");
+        }
+    }
+
+    static CommandLine parser(Shell shell) {
+        Libraries.LOG.setUseParentHandlers(false);
         CommandLine program = new CommandLine(new Program(), factory(shell))
-                .setOut(new PrintWriter(new OutputStreamWriter(shell.out(), UTF_8)))
-                .setErr(new PrintWriter(new OutputStreamWriter(shell.err(), UTF_8)))
                 .setExpandAtFiles(false)
                 .registerConverter(OffsetDateTime.class, Program::time)
+                .registerConverter(Path.class, FileNames::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((wrong, given) -> misused(shell, wrong))
                 .setExecutionExceptionHandler((failure, command, parsed) -> failed(shell, failure));
         program.getCommandSpec().version(Main.version());
-        try {
-            return program.execute(arguments);
-        } catch (OutOfMemoryError e) {
-            shell.note("replicated-log: Out of memory; give Java a larger heap with -Xmx");
-            return FAILED;
-        } finally {
-            program.getOut().flush();
-            program.getErr().flush();
+        return program;
+    }
+
+    private static int show(Shell shell, String text) {
+        try (Lines out = shell.lines(false)) {
+            out.write(text);
         }
+        return 0;
     }
 
     private static int misused(Shell shell, ParameterException wrong) {
+        if (wrong.getCause() instanceof FileNames.UndecodableException name) {
+            return fail(shell, MISUSED, name.getMessage()); // the usage would not help
+        }
         String cause = wrong.getMessage();
         if (wrong instanceof UnmatchedArgumentException unmatched && unmatched.isUnknownOption()) {
             // The value may be a token.
             cause = "Unknown option " + unmatched.getUnmatched().get(0).split("=", 2)[0];
         }
-        shell.note("replicated-log: " + cause);
-        wrong.getCommandLine().usage(wrong.getCommandLine().getErr());
-        wrong.getCommandLine().getErr().flush();
+        shell.complain(cause);
+        shell.toErrors(wrong.getCommandLine().getUsageMessage());
         return MISUSED;
     }
 
-    private static int failed(Shell shell, Exception failure) {
-        if (CommandFailure.unwrap(failure) instanceof Lines.ReaderGone) {
-            return 0;
+    private static int failed(Shell shell, Throwable failure) {
+        return CommandFailure.unwrap(failure) instanceof Lines.ReaderGone
+                ? 0
+                : fail(shell, FAILED, shell.explain(failure));
+    }
+
+    /** Writes the only line of a failure, unless a signal has ended the command. */
+    static int fail(Shell shell, int status, String cause) {
+        if (shell.ending().claim()) {
+            shell.complain(cause);
         }
-        shell.note("replicated-log: " + CommandFailure.explain(failure));
-        return FAILED;
+        return status;
     }
 
     private static IFactory factory(Shell shell) {

@@ -28,6 +28,7 @@ final class ProveEntry implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
+        shell.ending().reached("no receipt was written");
         Evidence evidence = new Evidence(directory, Evidence.verifierOf(directory));
         long index = isLeaf ? number : evidence.indexOf(number).orElse(-1);
         if (index < 0 || index >= evidence.size()) {

@@ -8,6 +8,7 @@ import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import java.time.OffsetDateTime;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -62,7 +63,7 @@ final class ReadEntries implements Callable<Integer> {
             names = "--level",
             paramLabel = "LEVEL",
             description = "linearizable (default), or committed, which needs no majority.")
-    Level level = Level.LINEARIZABLE;
+    ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
     /** Until the first entry, a reader from the start expects that older entries are trimmed. */
     private volatile boolean isAtStart;
@@ -73,19 +74,17 @@ final class ReadEntries implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, ExecutionException {
-        if (level == Level.LOCAL) {
-            throw connection.misuse("--level must be linearizable or committed");
-        }
         if (since != null && !"start".equals(from) || until != null && isFollowing) {
             throw connection.misuse("--since cannot be combined with --from, nor --until with --follow");
         }
         try (LogClient log = connection.client().build();
                 Lines out = shell.lines()) {
+            shell.ending().reached(() -> progress(out));
             Feed feed;
             Bookmark first;
             try {
                 feed = streams == null ? log.feed() : log.feed(streams);
-                first = from.equals("end") ? end(feed, level) : bookmark();
+                first = from.equals("end") ? end(feed, readLevel.level()) : bookmark();
             } catch (IllegalArgumentException e) {
                 throw connection.misuse(e.getMessage());
             }
@@ -98,6 +97,14 @@ final class ReadEntries implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private static String progress(Lines out) {
+        OptionalLong next = out.writtenMark();
+        return next.isEmpty()
+                ? "no entry is known to be written"
+                : "the output is complete before offset " + next.getAsLong() + "; continue with --from "
+                        + next.getAsLong();
     }
 
     private static Bookmark end(Feed feed, Level level) {
@@ -113,19 +120,21 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     private Bookmark find(Feed feed, OffsetDateTime time) {
-        return feed.find(time.toInstant(), level).toCompletableFuture().join();
+        return feed.find(time.toInstant(), readLevel.level())
+                .toCompletableFuture()
+                .join();
     }
 
     /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
     private void read(Feed feed, Bookmark first, Lines out) {
         Bookmark last = until == null ? new Bookmark("", Long.MAX_VALUE) : find(feed, until);
-        FeedPage page = feed.read(first, last, FIRST_PAGE_ENTRIES, level)
+        FeedPage page = feed.read(first, last, FIRST_PAGE_ENTRIES, readLevel.level())
                 .toCompletableFuture()
                 .join();
         long end = page.committed();
         while (page.next().offset() < end) {
-            CompletableFuture<FeedPage> next =
-                    feed.read(page.next(), last, limitAfter(page), level).toCompletableFuture();
+            CompletableFuture<FeedPage> next = feed.read(page.next(), last, limitAfter(page), readLevel.level())
+                    .toCompletableFuture();
             page.entries().forEach(entry -> write(entry, out));
             page = next.join();
         }
@@ -145,11 +154,15 @@ final class ReadEntries implements Callable<Integer> {
 
     private void follow(Feed feed, Bookmark first, Lines out) throws InterruptedException, ExecutionException {
         isAtStart = first.offset() < 0;
-        try (Follower follower = feed.follow(first, event -> handle(event, out))) {
+        try (Follower follower = feed.follow(first, event -> handle(event, out));
+                ReaderWatch watch = new ReaderWatch(shell)) {
             CompletableFuture<Void> ended = follower.ended().toCompletableFuture();
             while (!ended.isDone()) {
                 Thread.sleep(FLUSH_PERIOD_MS);
                 out.flush();
+                if (watch.isReaderGone()) {
+                    throw new Lines.ReaderGone();
+                }
             }
             ended.get();
         }
@@ -169,10 +182,12 @@ final class ReadEntries implements Callable<Integer> {
         if (hasData && entry.data().isPresent()) {
             // The sender's characters stay. In valid JSON, line ends are white space.
             String head = json(entry, false);
-            out.write(head.substring(0, head.length() - 1) + ",\"data\":"
-                    + entry.message().replace('\n', ' ').replace('\r', ' ') + '}');
+            out.write(
+                    head.substring(0, head.length() - 1) + ",\"data\":"
+                            + entry.message().replace('\n', ' ').replace('\r', ' ') + '}',
+                    entry.offset() + 1);
         } else {
-            out.write(isJson || hasData ? json(entry, true) : entry.message());
+            out.write(isJson || hasData ? json(entry, true) : entry.message(), entry.offset() + 1);
         }
     }
 

@@ -1,6 +1,8 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.client.OutcomeUnknownException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /** The outcomes of the lines that {@code append} has sent. Thread-safe. */
 final class Receipts {
@@ -48,23 +50,39 @@ final class Receipts {
         notifyAll();
     }
 
-    /**
-     * Waits until every line is answered that will ever be sent.
-     *
-     * @throws CommandFailure unless the whole input is stored
-     */
-    synchronized void requireAllStored() throws InterruptedException {
-        while (!isComplete()) {
-            wait();
+    /** Waits until every line is answered that will ever be sent; returns false if the limit comes first. */
+    synchronized boolean awaitEnd(Duration limit) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        while (!isComplete() && deadlineNanos - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, deadlineNanos - System.nanoTime());
         }
-        String count = "; " + stored + (stored == 1 ? " line was stored" : " lines were stored");
+        return isComplete();
+    }
+
+    /** @throws CommandFailure unless the whole input is stored; call it after the end */
+    synchronized void requireAllStored() {
         if (failure != null) {
-            throw new CommandFailure("Line " + failedLine + " failed: " + CommandFailure.explain(failure) + count
-                    + (lastUnknownLine == 0 ? "" : ", and the lines up to number " + lastUnknownLine + " may be"));
+            throw new CommandFailure(
+                    "Line " + failedLine + " failed: " + CommandFailure.explain(failure) + "; "
+                            + count(lastUnknownLine),
+                    failure);
         }
         if (inputFailure != null) {
-            throw new CommandFailure(CommandFailure.explain(inputFailure) + count);
+            throw new CommandFailure(CommandFailure.explain(inputFailure) + "; " + count(0));
         }
+    }
+
+    /** The state for a command that ends now. The log stores lines in order, so the stored ones are the first ones. */
+    synchronized String progress() {
+        long lastUnknown = answered < sent ? sent : lastUnknownLine;
+        return count(lastUnknown) + "; line " + (Math.max(stored, lastUnknown) + 1)
+                + " is the first that is not stored";
+    }
+
+    private String count(long lastUnknown) {
+        return stored
+                + (stored == 1 ? " line was stored" : " lines were stored")
+                + (lastUnknown == 0 ? "" : ", and the lines up to number " + lastUnknown + " may be");
     }
 
     private boolean isComplete() {

@@ -23,7 +23,7 @@ final class RestoreBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        shell.backups(file, Shell.IN)
+        shell.backups(file, Shell.IN, shell::print)
                 .restore(file, directory, shell.environment().get("REPLICATEDLOG_RETENTION_MS"));
         return 0;
     }

@@ -56,9 +56,11 @@ final class RewindConsumer implements Callable<Integer> {
             throw connection.misuse("Give the options after rewind"); // else the default URL could be another log
         }
         ToLongFunction<LogClient> target = target();
+        shell.ending().reached("nothing was changed");
         try (LogClient log = connection.client().build()) {
             long offset = target.applyAsLong(log);
             Consumers consumers = new Consumers(log);
+            shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
             long generation =
                     streams == null ? consumers.rewind(name, offset) : consumers.rewind(name, streams, offset);
             shell.print(name + " continues at offset " + offset + ", in generation " + generation);

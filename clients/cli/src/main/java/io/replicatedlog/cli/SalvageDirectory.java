@@ -16,7 +16,7 @@ final class SalvageDirectory implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIRECTORY", description = "Of a stopped node; it is only read.")
     Path directory;
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "A new file; - for standard output.")
+    @Parameters(index = "1", paramLabel = "FILE", description = "A new file, or a pipe; - for standard output.")
     String file;
 
     SalvageDirectory(Shell shell) {
@@ -25,7 +25,7 @@ final class SalvageDirectory implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        shell.backups(file, Shell.OUT).salvage(directory, file);
+        shell.backups(file, Shell.OUT, shell::print).salvage(directory, file);
         return 0;
     }
 }

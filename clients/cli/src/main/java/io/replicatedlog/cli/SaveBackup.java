@@ -1,8 +1,6 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.BackupSource;
-import io.replicatedlog.backup.Backups;
-import io.replicatedlog.client.Level;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Comparator;
@@ -29,7 +27,7 @@ final class SaveBackup implements Callable<Integer> {
             names = "--level",
             paramLabel = "LEVEL",
             description = "linearizable (default), or committed, which needs no majority.")
-    Level level = Level.LINEARIZABLE;
+    ReadLevel level = ReadLevel.LINEARIZABLE;
 
     SaveBackup(Shell shell) {
         this.shell = shell;
@@ -37,14 +35,14 @@ final class SaveBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (level == Level.LOCAL) {
-            throw connection.misuse("--level must be linearizable or committed");
-        }
-        Backups backups = shell.backups(file, Shell.OUT);
+        shell.backups(file, Shell.OUT, shell::print).save(this::source, file);
+        return 0;
+    }
+
+    private BackupSource source() {
         URI node = URI.create(node());
         connection.tls().ifPresent(tls -> HttpsURLConnection.setDefaultSSLSocketFactory(tls.getSocketFactory()));
-        backups.save(new BackupSource(node, connection.token(), level == Level.LINEARIZABLE), file);
-        return 0;
+        return new BackupSource(node, connection.token(), level == ReadLevel.LINEARIZABLE, connection.timeout());
     }
 
     /** The primary if it is among the given nodes; otherwise the node with the most committed entries. */
@@ -55,7 +53,7 @@ final class SaveBackup implements Callable<Integer> {
                 .filter(answer -> answer.isSuccess() && answer.body().containsKey("committed"))
                 .max(Comparator.comparing(
                         answer -> answer.body().getJsonNumber("committed").longValue()))
-                .orElseThrow(() -> new CommandFailure(AdminCalls.cause(answers)))
+                .orElseThrow(() -> AdminCalls.failure(answers))
                 .node();
     }
 }

@@ -1,5 +1,7 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.audit.Evidence;
+import io.replicatedlog.cli.audit.LastCheckpoint;
 import io.replicatedlog.cli.audit.Leaf;
 import io.replicatedlog.cli.audit.Sealer;
 import io.replicatedlog.cli.audit.Words;
@@ -53,6 +55,12 @@ final class SealLog implements Callable<Integer> {
             description = "Continue although the log was replaced, and seal it again from this offset on.")
     Long replacedFrom;
 
+    @Option(
+            names = "--last-checkpoint",
+            paramLabel = "FILE",
+            description = "Where to keep the last signed checkpoint, outside of EVIDENCE. Default: beside the key.")
+    Path lastCheckpoint;
+
     SealLog(Shell shell) {
         this.shell = shell;
     }
@@ -62,8 +70,12 @@ final class SealLog implements Callable<Integer> {
         if (replacedFrom != null && replacedFrom < 0) {
             throw connection.misuse("--accept-replaced must be at least 0");
         }
+        shell.ending().reached("no new entry was sealed");
         try (LogClient log = connection.client().build();
-                Sealer sealer = Sealer.open(directory, Audit.keyFile(keyFile))) {
+                Sealer sealer = open(Audit.keyFile(keyFile))) {
+            shell.ending()
+                    .reached(() -> "the evidence has at least " + Words.count(sealer.size(), "entry", "entries")
+                            + "; the next seal continues");
             long before = sealer.size();
             seal(log.feed(), LeafPages.head(log.feed(), Level.LINEARIZABLE), sealer);
             report(sealer, before);
@@ -72,6 +84,15 @@ final class SealLog implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private Sealer open(Path key) throws IOException {
+        return Sealer.open(
+                directory,
+                key,
+                lastCheckpoint == null
+                        ? LastCheckpoint.beside(key, Evidence.verifierOf(directory), shell::note)
+                        : LastCheckpoint.in(lastCheckpoint, shell::note));
     }
 
     /** Ends only with an exception. */

@@ -1,39 +1,89 @@
 package io.replicatedlog.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.backup.Backups;
+import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.backup.Target;
+import io.replicatedlog.cli.audit.Words;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
- * The surroundings of a command.
+ * The surroundings of a command. All output goes through this class.
  *
  * @param isTerminal tests the number of a standard stream
+ * @param isOperator tests whether a person, and no script, has given the command
  */
 record Shell(
-        InputStream in, OutputStream out, OutputStream err, Map<String, String> environment, IntPredicate isTerminal) {
+        InputStream in,
+        OutputStream out,
+        OutputStream err,
+        Map<String, String> environment,
+        IntPredicate isTerminal,
+        BooleanSupplier isOperator,
+        Ending ending) {
 
     static final int IN = 0;
     static final int OUT = 1;
     static final int ERR = 2;
 
+    /** After a signal, the time for buffered lines to reach a slow reader. */
+    private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
+
+    private static final int MAX_ANSWER_BYTES = 1024;
+
+    /** In {@code /proc/self/stat}, counted after the name: the foreground process group of the terminal. */
+    private static final int FOREGROUND_FIELD = 5;
+
+    private static final List<String> PROXY_VARIABLES =
+            List.of("http_proxy", "https_proxy", "all_proxy", "HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY");
+
+    Shell(
+            InputStream in,
+            OutputStream out,
+            OutputStream err,
+            Map<String, String> environment,
+            IntPredicate isTerminal) {
+        this(in, out, err, environment, isTerminal, () -> true, new Ending());
+    }
+
     static Shell ofProcess() {
         return new Shell(
-                new FileInputStream(FileDescriptor.in),
-                new FileOutputStream(FileDescriptor.out),
-                new FileOutputStream(FileDescriptor.err),
+                new StandardInput(new FileInputStream(FileDescriptor.in).getChannel()),
+                new StandardOutput(new FileOutputStream(FileDescriptor.out).getChannel()),
+                new StandardOutput(new FileOutputStream(FileDescriptor.err).getChannel()),
                 System.getenv(),
-                Shell::isTerminalOfProcess);
+                Shell::isTerminalOfProcess,
+                Shell::leadsForegroundJob,
+                new Ending());
+    }
+
+    /** A script passes its terminal on to its commands, but stays the leader of the job. Only Linux shows that. */
+    private static boolean leadsForegroundJob() {
+        try {
+            String state = Files.readString(Path.of("/proc/self/stat"), ISO_8859_1);
+            long leader =
+                    Long.parseLong(state.substring(state.lastIndexOf(')') + 2).split(" ")[FOREGROUND_FIELD]);
+            return leader < 0 || leader == ProcessHandle.current().pid();
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Java can test only input and output together. */
@@ -56,8 +106,17 @@ record Shell(
         return Optional.ofNullable(environment.get(name)).filter(value -> !value.isBlank());
     }
 
-    /** Writes one line to standard output. */
+    /** Reports work that the command has done. Even a closed pipe is a failure here; its message has the line. */
     void print(String line) {
+        try (Lines lines = new Lines(out, true)) {
+            lines.write(line);
+        } catch (Lines.WriteFailure e) {
+            throw new CommandFailure("Cannot write the output: " + e.getMessage() + "; it was: " + line);
+        }
+    }
+
+    /** Writes one line of a command whose work is its output. */
+    void show(String line) {
         try (Lines lines = new Lines(out, true)) {
             lines.write(line);
         }
@@ -65,9 +124,52 @@ record Shell(
 
     /** Writes one line to standard error. */
     void note(String line) {
-        PrintWriter writer = new PrintWriter(new OutputStreamWriter(err, UTF_8));
-        writer.print(Lines.printable(line) + "\n");
-        writer.flush();
+        toErrors(Lines.printable(line) + "\n");
+    }
+
+    /** Writes the cause of a failure to standard error. */
+    void complain(String cause) {
+        note("replicated-log: " + cause);
+    }
+
+    /** Writes text to standard error, unchanged. */
+    void toErrors(String text) {
+        try {
+            err.write(text.getBytes(UTF_8));
+            err.flush();
+        } catch (IOException e) {
+            // No stream is left for a report; the exit status still tells the result.
+        }
+    }
+
+    /** The cause of a failure: with the progress if the output has failed, and with an unused proxy if no node has answered. */
+    String explain(Throwable failure) {
+        if (CommandFailure.unwrap(failure) instanceof Lines.WriteFailure unwritten) {
+            return "Cannot write the output: " + unwritten.getMessage() + "; " + ending.progress();
+        }
+        // In such a directory, Java 17 cannot initialize the classes of its HTTP client.
+        if (CommandFailure.hasCause(failure, LinkageError.class)
+                && FileNames.workingDirectoryFault().isPresent()) {
+            return FileNames.workingDirectoryFault().orElseThrow().getMessage();
+        }
+        Optional<String> proxy = PROXY_VARIABLES.stream()
+                .filter(name ->
+                        CommandFailure.isUnanswered(failure) && variable(name).isPresent())
+                .findFirst();
+        return CommandFailure.explain(failure)
+                + proxy.map(name -> " (" + name
+                                + " is not used; for a proxy, give Java -Dhttp.proxyHost or -Dhttps.proxyHost)")
+                        .orElse("");
+    }
+
+    /** Asks an operator at a terminal. A script is never asked, and agrees. */
+    boolean confirms(String question) throws IOException {
+        if (!IntStream.of(IN, OUT, ERR).allMatch(isTerminal) || !isOperator.getAsBoolean()) {
+            return true;
+        }
+        toErrors(Lines.printable(question) + " [y/N] ");
+        String answer = new InputLines(in, MAX_ANSWER_BYTES).next();
+        return answer != null && answer.strip().matches("(?i)y|yes");
     }
 
     /** Writes one line to standard error, if that is a terminal. */
@@ -77,19 +179,29 @@ record Shell(
         }
     }
 
-    /** Standard output for many lines. A file or a pipe gets them unchanged. */
+    /** Standard output of a command whose work is its output. A file or a pipe gets the lines unchanged. */
     Lines lines() {
-        return new Lines(out, isTerminal.test(OUT));
+        return lines(isTerminal.test(OUT));
+    }
+
+    /** @param isEscaped whether lines become {@linkplain Lines#printable printable} */
+    Lines lines(boolean isEscaped) {
+        Lines lines = new Lines(out, isEscaped);
+        ending.reached(() -> "the output is incomplete after " + Words.count(lines.writtenLines(), "line", "lines"));
+        ending.onSignal(FLUSH_LIMIT, lines::close);
+        return lines;
     }
 
     /**
      * @param file of the backup
      * @param stream the standard stream that {@code -} stands for
+     * @param results {@link #print} or {@link #show}
      */
-    Backups backups(String file, int stream) {
-        if (file.equals(Backups.STANDARD) && isTerminal.test(stream)) {
+    Backups backups(String file, int stream, Consumer<String> results) throws IOException {
+        boolean isStandard = stream == OUT ? Target.of(file) == Target.STANDARD_OUTPUT : file.equals(Backups.STANDARD);
+        if (isStandard && isTerminal.test(stream)) {
             throw new CommandFailure("A backup is not for a terminal; name a file, or use a pipe");
         }
-        return new Backups(in, out, this::print, this::note, this::progress);
+        return new Backups(in, out, results, this::note, this::progress, ending::reached);
     }
 }

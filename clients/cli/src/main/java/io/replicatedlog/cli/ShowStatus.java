@@ -3,7 +3,6 @@ package io.replicatedlog.cli;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -31,10 +30,12 @@ final class ShowStatus implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        shell.ending().reached("the state of the log is unknown");
         AdminCalls calls = new AdminCalls(shell, connection);
-        AdminCalls.Answer best = best(calls);
+        List<AdminCalls.Answer> answers = calls.states(ShowStatus::acceptsAppends);
+        AdminCalls.Answer best = calls.best(answers).orElseThrow(() -> AdminCalls.failure(answers));
         JsonObject state = best.body();
-        try (Lines out = new Lines(shell.out(), true)) {
+        try (Lines out = shell.lines(true)) {
             if (isJson) {
                 out.write(state.toString());
             } else {
@@ -51,31 +52,14 @@ final class ShowStatus implements Callable<Integer> {
         return 0;
     }
 
-    /** The state of the primary; of another node if that one cannot tell it. */
-    private AdminCalls.Answer best(AdminCalls calls) {
-        List<AdminCalls.Answer> answers = calls.states(ShowStatus::acceptsAppends);
-        AdminCalls.Answer newest = answers.stream()
-                .filter(answer -> answer.isSuccess() && answer.body().containsKey("role"))
-                .max(Comparator.comparing(
-                                (AdminCalls.Answer answer) -> answer.body().getInt("epoch", 0))
-                        .thenComparing(ShowStatus::isPrimary))
-                .orElseThrow(() -> new CommandFailure(AdminCalls.cause(answers)));
-        if (isPrimary(newest)) {
-            return newest;
-        }
-        AdminCalls.Answer forwarded =
-                calls.get(newest.node(), AdminCalls.CLUSTER + "/primary").join();
-        return isPrimary(forwarded) ? forwarded : newest;
-    }
-
     private static Optional<String> obstacle(AdminCalls calls, AdminCalls.Answer best) {
         if (acceptsAppends(best)) {
             return Optional.empty();
         }
-        if (isPrimary(best) && isFull(best.body())) {
+        if (best.isOfPrimary() && isFull(best.body())) {
             return Optional.of("the disk of the primary is full");
         }
-        if (isPrimary(best) || best.body().containsKey("readOnlyReason")) {
+        if (best.isOfPrimary() || best.body().containsKey("readOnlyReason")) {
             return Optional.of(text(best.body(), "readOnlyReason"));
         }
         // The node may be of an earlier release. Such a read succeeds only with a primary that a majority follows.
@@ -84,12 +68,10 @@ final class ShowStatus implements Callable<Integer> {
                 .map(AdminCalls.Answer::cause);
     }
 
-    private static boolean isPrimary(AdminCalls.Answer answer) {
-        return answer.body().getString("role", "").equals("PRIMARY");
-    }
-
     private static boolean acceptsAppends(AdminCalls.Answer answer) {
-        return isPrimary(answer) && answer.body().getString("mode", "").equals("READ_WRITE") && !isFull(answer.body());
+        return answer.isOfPrimary()
+                && answer.body().getString("mode", "").equals("READ_WRITE")
+                && !isFull(answer.body());
     }
 
     private static boolean isFull(JsonObject state) {
@@ -109,12 +91,15 @@ final class ShowStatus implements Callable<Integer> {
                 failure);
         if (state.getString("role").equals("PRIMARY")) {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
+                // The primary counts from 0 for a node that has not answered it yet.
+                boolean isUnknown = text(node, "acknowledged").equals("0")
+                        && !word(node, "health").equals("healthy");
                 table.add(
                         text(node, "url"),
                         text(node, "state").equals("learner") ? "learner" : "secondary",
                         word(node, "health"),
-                        text(node, "acknowledged"),
-                        text(node, "lag"),
+                        isUnknown ? "-" : text(node, "acknowledged"),
+                        isUnknown ? "-" : text(node, "lag"),
                         node.getString("lastError", ""));
             }
         } else {

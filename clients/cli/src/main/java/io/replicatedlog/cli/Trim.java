@@ -1,15 +1,21 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.audit.Words;
 import jakarta.json.JsonObject;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(name = "trim", description = "Delete the entries before an offset.")
 final class Trim implements Callable<Integer> {
+
+    private static final String NOTHING_DELETED = "nothing was deleted";
 
     private final Shell shell;
 
@@ -19,21 +25,62 @@ final class Trim implements Callable<Integer> {
     @Parameters(paramLabel = "OFFSET", description = "The first entry to keep.")
     long before;
 
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask on a terminal.")
+    boolean isConfirmed;
+
     Trim(Shell shell) {
         this.shell = shell;
     }
 
     @Override
-    public Integer call() throws InterruptedException {
+    public Integer call() throws IOException, InterruptedException {
         if (before < 0) {
             throw connection.misuse("OFFSET must be at least 0");
         }
+        shell.ending().reached(NOTHING_DELETED);
         AdminCalls calls = new AdminCalls(shell, connection);
+        AdminCalls.Answer state = state(calls);
+        long oldStart = start(state.body());
+        long end = state.body().getJsonNumber("end").longValue();
+        // The trim is repeated until its entries are committed, so it must not name entries that are still to come.
+        if (before > end) {
+            throw new CommandFailure("Offset " + before + " is beyond the end of the log, which is " + end + " at "
+                    + state.node() + "; " + NOTHING_DELETED);
+        }
+        long count = Math.max(0, before - oldStart);
+        if (count > 0
+                && !isConfirmed
+                && !shell.confirms(
+                        "Delete " + Words.count(count) + " of " + Words.count(end - oldStart, "entry", "entries")
+                                + " at " + state.node() + ", before offset " + before + "?")) {
+            throw new CommandFailure("Not confirmed; " + NOTHING_DELETED);
+        }
         long start = start(
                 calls.change("POST", "/api/v1/trim", JsonLine.of(json -> json.write("before", before)), any -> true));
+        shell.ending().reached("the log starts at offset " + start + ", but a secondary may still have older entries");
         awaitSecondaries(calls, start);
-        shell.print("The log starts at offset " + start);
+        shell.print("Deleted " + Words.count(count, "entry", "entries") + ". The log starts at offset " + start);
         return 0;
+    }
+
+    /** The first state that a node reports. Waits for nodes that answer, but are not ready. */
+    private AdminCalls.Answer state(AdminCalls calls) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + connection.timeout().toNanos();
+        while (true) {
+            List<AdminCalls.Answer> answers = calls.states(
+                    answer -> answer.body().getString("mode", "").equals("READ_WRITE") && answer.isOfPrimary());
+            Optional<AdminCalls.Answer> best = calls.best(answers);
+            if (best.isPresent()) {
+                return best.get();
+            }
+            boolean isStarting = answers.stream().anyMatch(answer -> answer.status() != 0 && answer.isTemporary());
+            if (!isStarting || System.nanoTime() - deadlineNanos > 0) {
+                throw AdminCalls.failure(answers);
+            }
+            calls.pause(AdminCalls.cause(answers));
+        }
     }
 
     /** Waits for the given nodes that answer and follow a primary, so that the next read sees the trim. */

@@ -20,10 +20,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -36,7 +39,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "verify",
         description = "Compare each node, or a backup, with the evidence.",
-        footer = "%nExit status: 0 if all entries match, 1 for a difference, 3 if the command cannot tell.")
+        footer =
+                "%nExit status: 0 if all entries match, 1 for a difference or an overdue seal, 3 if the command cannot tell.")
 final class VerifyLog implements Callable<Integer> {
 
     private static final int DIFFERS = 1;
@@ -64,10 +68,19 @@ final class VerifyLog implements Callable<Integer> {
     String keep;
 
     @Option(
+            names = "--sealed-within",
+            paramLabel = "AGE",
+            description = "Fail if an entry that is older than this is not sealed, like 1h.")
+    String sealedWithin;
+
+    @Option(
             names = "--verifier",
             paramLabel = "KEY",
             description = "The verifier key, or a file with it. Default: the key in EVIDENCE.")
     String verifier;
+
+    /** Tests the time of an unsealed entry; empty without {@code --sealed-within}. */
+    private Optional<Predicate<Instant>> isOverdue = Optional.empty();
 
     /** Of the copies so far. */
     private Verdict verdict = Verdict.MATCHES;
@@ -81,35 +94,47 @@ final class VerifyLog implements Callable<Integer> {
         if (backup != null && !connection.urls.isEmpty()) {
             throw connection.misuse("Give either --backup or --url");
         }
+        if (sealedWithin != null) {
+            Duration limit = age("--sealed-within", sealedWithin);
+            // A time in the future would never become overdue.
+            isOverdue = Optional.of(
+                    time -> Duration.between(time, Instant.now()).abs().compareTo(limit) > 0);
+        }
+        shell.ending().reached("no verdict: the evidence is not checked");
         try {
             List<String> copies = backup == null ? connection.urls() : List.of(backup.toString());
             return verify(copies, keptSinceMs(), Optional.ofNullable(verifier).map(VerifierKey::ofArgument));
         } catch (ParameterException e) {
             throw e;
-        } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            return fail(verdict == Verdict.DIFFERS ? DIFFERS : UNKNOWN, CommandFailure.explain(e));
+        } catch (IOException | RuntimeException | OutOfMemoryError | LinkageError e) {
+            return fail(verdict.compareTo(Verdict.UNKNOWN) > 0 ? DIFFERS : UNKNOWN, shell.explain(e));
         }
     }
 
     private long keptSinceMs() {
-        if (keep == null) {
-            return Long.MAX_VALUE;
-        }
-        Matcher age = AGE.matcher(keep);
+        return keep == null
+                ? Long.MAX_VALUE
+                : System.currentTimeMillis() - age("--keep", keep).toMillis();
+    }
+
+    private Duration age(String option, String value) {
+        Matcher age = AGE.matcher(value);
         if (!age.matches()) {
-            throw connection.misuse("--keep must be a number and a unit, like 90d, 12h, 30m or 10s");
+            throw connection.misuse(option + " must be a number and a unit, like 90d, 12h, 30m or 10s");
         }
-        return System.currentTimeMillis() - UNITS.get(age.group(2)).toMillis() * Long.parseLong(age.group(1));
+        return UNITS.get(age.group(2)).multipliedBy(Long.parseLong(age.group(1)));
     }
 
     private int verify(List<String> copies, long keptSinceMs, Optional<VerifierKey> key) throws IOException {
         try {
             Evidence evidence = new Evidence(directory, key.isPresent() ? key.get() : Evidence.verifierOf(directory));
             Runs runs = evidence.checkAll(new EntryProgress(shell, "Checking " + directory, evidence.size()));
+            shell.ending().reached("no verdict: only the evidence is checked");
             report(directory + ": " + Words.count(evidence.size(), "entry", "entries") + ", signed by "
                     + evidence.signer());
             runs.breaks().forEach(line -> report(directory + ": " + line));
             for (String copy : copies) {
+                shell.ending().reached("no verdict: the comparison with " + copy + " is incomplete");
                 Comparison comparison = new Comparison(evidence, runs, keptSinceMs, line -> report(copy + ": " + line));
                 try {
                     compare(copy, comparison);
@@ -124,6 +149,7 @@ final class VerifyLog implements Callable<Integer> {
         return switch (verdict) {
             case MATCHES -> 0;
             case UNKNOWN -> fail(UNKNOWN, "Cannot tell whether the log is what was sealed");
+            case OVERDUE -> fail(DIFFERS, "Entries were not sealed within " + sealedWithin);
             case DIFFERS -> fail(DIFFERS, "The log is not what was sealed");
         };
     }
@@ -138,10 +164,10 @@ final class VerifyLog implements Callable<Integer> {
             } else {
                 compareBackup(comparison);
             }
-        } catch (EvidenceException e) {
+        } catch (EvidenceException | Lines.WriteFailure e) {
             throw e;
         } catch (IOException | RuntimeException | OutOfMemoryError e) {
-            comparison.cannotTell(CommandFailure.explain(e));
+            comparison.cannotTell(shell.explain(e));
         }
     }
 
@@ -164,7 +190,20 @@ final class VerifyLog implements Callable<Integer> {
                 page.leaves().forEach(comparison::compare);
             }
             pages.confirmStart();
+            reportUnsealed(feed, head, comparison);
         }
+    }
+
+    private void reportUnsealed(Feed feed, FeedPage head, Comparison comparison) {
+        long from = Math.max(comparison.end(), head.start());
+        Optional<Instant> oldest = Optional.empty();
+        while (from < head.committed() && oldest.isEmpty()) { // a trim may overtake the read
+            LeafPages.Page page =
+                    new LeafPages(feed, Level.COMMITTED, head.next().logId(), 0, from, from + 1).next();
+            from = page.start();
+            oldest = page.leaves().stream().findFirst().map(leaf -> Instant.ofEpochMilli(leaf.timestamp()));
+        }
+        comparison.unsealed(from, head.committed(), oldest, isOverdue);
     }
 
     /** Only a majority can tell a shortened log from a node that is behind. */
@@ -191,11 +230,15 @@ final class VerifyLog implements Callable<Integer> {
         long end = Math.min(content.end(), comparison.end());
         comparison.trimmedBefore(content.start());
         EntryProgress progress = new EntryProgress(shell, "Verifying " + backup, content.end() - content.start());
+        long firstUnsealed = Math.max(comparison.end(), content.start());
+        AtomicReference<Instant> oldest = new AtomicReference<>();
         BackupFile.Content compared = BackupFile.finished(backup, records -> {
             progress.accept(records.first() - content.start());
             for (Entry entry : records) {
                 if (entry.offset() < end) {
                     comparison.compare(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message()));
+                } else if (entry.offset() == firstUnsealed && firstUnsealed < content.end()) {
+                    oldest.set(Instant.ofEpochMilli(entry.timestamp()));
                 }
             }
         });
@@ -203,19 +246,20 @@ final class VerifyLog implements Callable<Integer> {
             comparison.cannotTell("the backup changed while it was read");
         } else if (end < comparison.end()) {
             comparison.cannotTell(Words.entries(end, comparison.end()) + " sealed, but the backup ends before");
+        } else {
+            comparison.unsealed(firstUnsealed, content.end(), Optional.ofNullable(oldest.get()), isOverdue);
         }
     }
 
     private void report(String line) {
         try {
-            shell.print(line);
+            shell.show(line);
         } catch (Lines.ReaderGone e) {
             // The exit status must still give the verdict.
         }
     }
 
     private int fail(int status, String cause) {
-        shell.note("replicated-log: " + cause);
-        return status;
+        return Program.fail(shell, status, cause);
     }
 }

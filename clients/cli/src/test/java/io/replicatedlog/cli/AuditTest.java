@@ -1,6 +1,7 @@
 package io.replicatedlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -74,6 +77,7 @@ class AuditTest {
                 SEAL + " --accept-replaced",
                 SEAL + " --accept-replaced=-1",
                 VERIFY + " --keep 30",
+                VERIFY + " --sealed-within soon",
                 VERIFY + " --url nonsense",
                 VERIFY + " --backup @b --url http://127.0.0.1:1",
                 "verify @evidence --timeout 0",
@@ -102,8 +106,9 @@ class AuditTest {
             log.fillTo(1_300, "m");
 
             assertThat(succeed(VERIFY))
-                    .isEqualTo("evidence: 1,235 entries, signed by " + verifier.substring(0, 24)
-                            + "\nNODE: 1,235 entries match\n");
+                    .isEqualTo(
+                            "evidence: 1,235 entries, signed by " + verifier.substring(0, 24)
+                                    + "\nNODE: 65 entries are unsealed, since 1970-01-01T00:00:01.235Z\nNODE: 1,235 entries match\n");
             Files.writeString(folder.resolve("receipt"), succeed("prove @evidence 17"));
             assertThat(succeed("check @receipt @message --verifier " + verifier))
                     .isEqualTo(
@@ -115,6 +120,131 @@ class AuditTest {
         assertFailure(run("check @message @message --verifier " + verifier), 1, "is not a receipt");
         assertFailure(run("prove @evidence 1235"), 1, "Entry 1235 is not sealed");
         assertFailure(run("prove @evidence 1235 --leaf"), 1, "Leaf 1235 is not sealed");
+    }
+
+    @Test
+    void shouldFailIfAnEntryWaitsTooLongForItsSeal() throws IOException {
+        succeed(SEAL);
+        assertThat(succeed(VERIFY + " --sealed-within 0s")).contains("NODE: 0 entries are unsealed\n");
+        log.fillTo(30, "m");
+        Instant time = Instant.now().minus(Duration.ofHours(2)).truncatedTo(ChronoUnit.MILLIS);
+        log.set(20, new Entry(time.toEpochMilli(), "", "waits"));
+        Files.write(folder.resolve("backup"), backup(0, 21));
+
+        assertThat(succeed(VERIFY + " --sealed-within 3h"))
+                .contains("NODE: 10 entries are unsealed, since " + time + "\n");
+        assertFailure(run(VERIFY + " --sealed-within 1h"), 1, "Entries were not sealed within 1h");
+        assertThat(succeed(VERIFY + " --backup @backup"))
+                .contains("1 entry is unsealed, since 1970-01-01T00:00:00.020Z");
+        assertFailure(run(VERIFY + " --backup @backup --sealed-within 9d"), 1, "not sealed within 9d");
+
+        log.set(20, new Entry(time.plus(Duration.ofDays(1)).toEpochMilli(), "", "from the future"));
+        assertFailure(run(VERIFY + " --sealed-within 3h"), 1, "not sealed within 3h");
+
+        log.start = 30;
+        Result trimmed = run(VERIFY + " --sealed-within 3h");
+        assertFailure(trimmed, 1, "not sealed within 3h");
+        assertThat(trimmed.out()).contains("NODE: entries 20 to 29 were trimmed before any seal");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --last-checkpoint @elsewhere"})
+    void shouldSignNoSecondHistoryAfterAnOldCheckpointIsPutBack(String option) throws IOException {
+        Path checkpoint = folder.resolve("evidence/checkpoint");
+        assertThat(run(SEAL + option).status()).isZero();
+        byte[] old = Files.readAllBytes(checkpoint);
+        log.fillTo(600, "m");
+        succeed(SEAL + option);
+        Files.write(checkpoint, old);
+        log.set(25, new Entry(25, "", "other"));
+
+        assertFailure(
+                run(SEAL + option),
+                1,
+                "evidence/checkpoint is older than the last checkpoint of this key: it has 20 entries");
+
+        Files.copy(option.isEmpty() ? lastCheckpoint() : folder.resolve("elsewhere"), checkpoint, REPLACE_EXISTING);
+        assertThat(run(VERIFY).out()).contains("entry 25 is not what was sealed", "599 entries match");
+    }
+
+    @Test
+    void shouldRefuseEvidenceWithAnotherHistoryOfTheSameKey() throws IOException {
+        Path checkpoint = folder.resolve("evidence/checkpoint");
+        byte[] empty = Files.readAllBytes(checkpoint);
+        succeed(SEAL);
+        Files.write(checkpoint, empty);
+        log.set(3, new Entry(3, "", "other"));
+        log.fillTo(300, "m");
+        assertThat(run(SEAL + " --last-checkpoint @elsewhere").status()).isZero();
+
+        assertFailure(run(SEAL), 1, "does not continue the last checkpoint of this key");
+    }
+
+    @Test
+    void shouldSealWithAKeyThatHasNoLastCheckpointOrAnEarlierOne() throws IOException {
+        succeed(SEAL);
+        Path last = lastCheckpoint();
+        byte[] earlier = Files.readAllBytes(last);
+        Files.delete(last);
+        log.fillTo(300, "m");
+
+        Result first = run(SEAL);
+
+        assertThat(first.status()).isZero();
+        assertThat(first.err())
+                .startsWith("No last checkpoint of this key was found; trusting evidence with 20")
+                .hasLineCount(1);
+        Files.write(last, earlier);
+        succeed(SEAL);
+        assertThat(last).hasSameBinaryContentAs(folder.resolve("evidence/checkpoint"));
+    }
+
+    /** Root can write to every directory, so the draft of the copy is in the way. */
+    @Test
+    void shouldSealAndWarnOnceIfTheLastCheckpointCannotBeWritten() throws IOException {
+        Path last = lastCheckpoint();
+        Files.delete(last);
+        Files.createDirectory(Path.of(last + ".new"));
+
+        Result result = run(SEAL);
+
+        assertThat(result.status()).isZero();
+        assertThat(result.out()).isEqualTo("sealed 20 new entries; 20 in all\n");
+        assertThat(result.err())
+                .startsWith("Cannot keep the last checkpoint")
+                .contains("--last-checkpoint")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void shouldSealWithANewKeyUnderAnOldName() throws IOException {
+        succeed(SEAL);
+        Files.delete(folder.resolve("key"));
+
+        succeed("init @other --key @key");
+
+        assertThat(succeed("seal @other --key @key")).startsWith("sealed 20 new entries");
+    }
+
+    private Path lastCheckpoint() {
+        return folder.resolve("key." + verifier.split("\\+")[1] + ".checkpoint");
+    }
+
+    @Test
+    void shouldFailAFollowingSealWhoseReaderIsGone() {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        OutputStream head = new ByteArrayOutputStream() {
+            @Override
+            public void flush() throws IOException {
+                if (toString(UTF_8).lines().count() > 1) {
+                    throw new IOException("Broken pipe");
+                }
+                log.fillTo(21, "m");
+            }
+        };
+
+        assertThat(run(SEAL + " --follow", head, err)).isEqualTo(1);
+        assertThat(err.toString(UTF_8)).contains("Broken pipe", "21 in all").hasLineCount(1);
     }
 
     @Test
@@ -203,12 +333,14 @@ class AuditTest {
             assertThat(unknown.out())
                     .contains(
                             behind.url() + ": cannot tell: the node is behind, at offset 15 of 20",
-                            behind.url() + ": 15 entries match\nNODE: 20 entries match\n");
+                            behind.url()
+                                    + ": 15 entries match\nNODE: 0 entries are unsealed\nNODE: 20 entries match\n");
             assertFailure(differs, 1, DIFFERS);
             assertThat(differs.out().replace(forged.url(), "FORGED")).contains("""
                     NODE: 20 entries match
                     FORGED: entry 3 is not what was sealed: another message
                     FORGED: entry 19 is not what was sealed: another time, another stream
+                    FORGED: 0 entries are unsealed
                     FORGED: 18 entries match; 2 differ
                     """);
         }
@@ -260,7 +392,7 @@ class AuditTest {
             }
         };
 
-        assertThat(run(VERIFY).out()).hasLineCount(12).endsWith("5 entries match; 15 differ\n");
+        assertThat(run(VERIFY).out()).hasLineCount(13).endsWith("5 entries match; 15 differ\n");
         assertThat(run(VERIFY, closed, new ByteArrayOutputStream())).isEqualTo(1);
     }
 
@@ -295,11 +427,13 @@ class AuditTest {
         succeed(SEAL);
         log.start = 5;
         assertThat(succeed(VERIFY + " --keep 2d"))
-                .endsWith("NODE: entries 0 to 4 were trimmed; not checked\nNODE: 15 entries match\n");
+                .endsWith(
+                        "NODE: entries 0 to 4 were trimmed; not checked\nNODE: 0 entries are unsealed\nNODE: 15 entries match\n");
 
         log.beforePage = from -> log.start = 9;
         assertThat(succeed(VERIFY + " --keep 1d"))
-                .endsWith("NODE: entries 5 to 8 were trimmed; not checked\nNODE: 11 entries match\n");
+                .endsWith(
+                        "NODE: entries 5 to 8 were trimmed; not checked\nNODE: 0 entries are unsealed\nNODE: 11 entries match\n");
 
         Result early = run(VERIFY + " --keep 26h");
         assertFailure(early, 1, DIFFERS);
@@ -327,6 +461,7 @@ class AuditTest {
                 evidence: accepted gap: entries 0 to 1 were never sealed
                 evidence: accepted gap: entries 20 to 29 were never sealed
                 NODE: entries 0 to 29 were trimmed; not checked
+                NODE: 0 entries are unsealed
                 NODE: 10 entries match
                 """);
     }
@@ -455,6 +590,7 @@ class AuditTest {
         assertThat(run(VERIFY).out()).endsWith("""
                 evidence: accepted replacement: entries 15 to 19 were superseded at leaf 20
                 NODE: entry 2 is not what was sealed: another message
+                NODE: 0 entries are unsealed
                 NODE: 24 entries match; 1 differs
                 """);
         for (Map.Entry<String, String> proof :

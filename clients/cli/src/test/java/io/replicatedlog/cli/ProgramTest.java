@@ -4,10 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import jakarta.json.Json;
-import jakarta.json.JsonObject;
-import jakarta.json.JsonReader;
-import jakarta.json.JsonString;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -15,11 +11,9 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +57,8 @@ class ProgramTest {
                 "read a b",
                 "read --from x",
                 "read a/b",
+                "read --level local",
+                "backup - --level LOCAL",
                 "read --since yesterday",
                 "read --since 2026-12-24T18:00:00Z --from 1",
                 "read --until 2026-12-24T18:00:00Z --follow",
@@ -96,7 +92,9 @@ class ProgramTest {
     void shouldDescribeItself() {
         assertThat(run("--help").out()).contains("append", "salvage", "Without arguments");
         assertThat(run("--version").out()).matches("replicated-log \\d\\S+\\R");
-        assertThat(run("completion").out()).contains("complete -F _complete_replicated-log", "--follow");
+        assertThat(run("completion").out())
+                .contains("complete -F _complete_replicated-log", "--follow", "\"linearizable\" \"committed\"")
+                .doesNotContain("LOCAL", "\"local\"");
     }
 
     @ParameterizedTest
@@ -316,11 +314,126 @@ class ProgramTest {
     @Test
     void shouldWaitUntilASecondaryHasTrimmed() {
         node.on("/trim", 200, "{'start':5}")
+                .on("/cluster/primary", 200, PRIMARY.replace("'start':0", "'start':2"))
+                .on("/cluster", 200, secondary("http://a", 0))
                 .on("/cluster", 200, secondary("http://a", 0))
                 .on("/cluster", 200, secondary("http://a", 5));
 
-        assertThat(run("trim", "5").out()).isEqualTo("The log starts at offset 5\n");
-        assertThat(node.requests).hasSize(3);
+        assertThat(run("trim", "5").out()).isEqualTo("Deleted 3 entries. The log starts at offset 5\n");
+        assertThat(node.requests).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"y, 0", "YES, 0", "n, 1", "'', 1", "5, 1"})
+    void shouldAskBeforeATrimOnATerminal(String answer, int status) {
+        node.on("/cluster", 200, PRIMARY).on("/trim", 200, "{'start':5}");
+        in = new ByteArrayInputStream((answer + "\n").getBytes(UTF_8));
+        isTerminal = true;
+
+        Result result = run("trim", "5");
+
+        assertThat(result.err()).startsWith("Delete 5 of 9 entries at " + node.url() + ", before offset 5? [y/N] ");
+        assertThat(result.status()).isEqualTo(status);
+        assertThat(node.requests.stream().filter(request -> request.line().startsWith("POST")))
+                .hasSize(1 - status);
+        assertThat(run("trim", "5", "--yes").err()).isEmpty();
+    }
+
+    @Test
+    void shouldShowNoEndOfANodeThatHasNeverAnswered() {
+        node.on("/cluster", 200, PRIMARY.replace("'acknowledged':4,'lag':5", "'acknowledged':0,'lag':9"));
+
+        assertThat(run("status").out()).contains("http://b  learner  unhealthy  -    -    refused");
+    }
+
+    @Test
+    void shouldPreferTheNodeWithTheHighestEpoch() {
+        String readOnly = PRIMARY.replace("READ_WRITE", "READ_ONLY");
+        try (StubNode newer = new StubNode().on("/cluster", 200, readOnly.replace("'epoch':2", "'epoch':2147483648"))) {
+            node.on("/cluster", 200, readOnly);
+
+            assertThat(run("status", "--url", node.url() + "," + newer.url()).out())
+                    .contains("epoch 2147483648");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"append", "read", "streams", "consumers"})
+    @Timeout(20)
+    void shouldRefuseTheUrlOfARouteAtOnce(String command) {
+        node.on("/append/api/v1/cluster", 404, "{'type':'urn:replicated-log:problem:not-found'}");
+        in = new ByteArrayInputStream("a\n".getBytes(UTF_8));
+
+        assertFailure(
+                run(command, "--url", node.url() + "/api/v1/append"), "remove the path, as in " + node.url() + "\n");
+    }
+
+    @Test
+    void shouldAppendBelowThePathOfAProxy() {
+        node.on("/log/api/v1/append", 200, STORED);
+        in = new ByteArrayInputStream("a\n".getBytes(UTF_8));
+
+        assertThat(run("append", "--url", node.url() + "/api/v1/log")).isEqualTo(new Result(0, "", ""));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "append --timeout 1"})
+    void shouldNameAnUnusedProxyIfNoNodeAnswers(String line) {
+        environment.put("http_proxy", "http://user:secret@127.0.0.1:1");
+        in = new ByteArrayInputStream("a\n".getBytes(UTF_8));
+        node.on("/cluster", 403, "{}");
+        assertThat(run("status").err()).doesNotContain("proxy");
+        node.close();
+
+        Result result = run(line.split(" "));
+
+        assertFailure(result, "http_proxy is not used");
+        assertThat(result.err()).doesNotContain("secret");
+    }
+
+    @Test
+    void shouldImportAnExportWithItsStreams() {
+        String escaped = "\\u0001\\r\\n\\u0000";
+        node.on("/append", 200, STORED).on("/entries", 200, """
+                {'entries':[{'offset':0,'epoch':1,'timestamp':1,'stream':'a','message':'%s'},
+                {'offset':1,'epoch':1,'timestamp':1,'message':''},
+                {'offset':2,'epoch':1,'timestamp':1,'stream':'b','message':'{}'}],'next':3,'start':0,'committed':3}""".formatted(escaped));
+        byte[] export = run("read", "--json").out().getBytes(UTF_8);
+
+        for (String stream : List.of("", "t")) {
+            node.requests.clear();
+            in = new ByteArrayInputStream(export);
+            assertThat(run(("append --json --max-line-bytes 4 " + stream).split(" ")))
+                    .isEqualTo(new Result(0, "", ""));
+            assertThat(node.appended())
+                    .containsExactly(
+                            new ExportedEntry(stream.isEmpty() ? "a" : stream, "\u0001\r\n\0"),
+                            new ExportedEntry(stream, ""),
+                            new ExportedEntry(stream.isEmpty() ? "b" : stream, "{}"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            text                               | not one JSON object
+            ``                                 | not one JSON object
+            {"message":"b"                     | not one JSON object
+            {"message":"b"}{"message":"c"}     | not one JSON object
+            {"data":{}}                        | not --as-json
+            {"message":1}                      | no string "message"
+            {"message":"b","stream":1}         | is not a string
+            {"message":"b","stream":"a/b"}     | Invalid name of a stream
+            {"message":"long"}                 | at most 3 bytes
+            """)
+    void shouldStopAnImportAtALineThatIsNoEntry(String bad, String cause) {
+        node.on("/append", 200, STORED);
+        in = new ByteArrayInputStream(("{\"message\":\"a\"}\n" + bad + "\n{\"message\":\"c\"}\n").getBytes(UTF_8));
+
+        Result result = run("append", "--json", "--max-line-bytes", "3");
+
+        assertFailure(result, cause);
+        assertThat(result.err()).contains("Line 2 failed", "1 line was stored");
+        assertThat(appended()).containsExactly("a");
     }
 
     @Test
@@ -380,17 +493,7 @@ class ProgramTest {
     }
 
     private List<String> appended() {
-        List<String> messages = new ArrayList<>();
-        for (StubNode.Request request : node.requests) {
-            try (JsonReader reader = Json.createReader(new StringReader(request.body()))) {
-                JsonObject body = reader.readObject();
-                messages.addAll(
-                        body.containsKey("message")
-                                ? List.of(body.getString("message"))
-                                : body.getJsonArray("messages").getValuesAs(JsonString::getString));
-            }
-        }
-        return messages;
+        return node.appended().stream().map(ExportedEntry::message).toList();
     }
 
     private static void assertFailure(Result result, String cause) {

@@ -5,7 +5,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import jakarta.json.Json;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonReaderFactory;
+import jakarta.json.JsonString;
+import jakarta.json.JsonValue;
 import java.io.IOException;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -14,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** An HTTP server that gives prepared answers, and records requests. */
 final class StubNode implements AutoCloseable {
@@ -22,7 +31,12 @@ final class StubNode implements AutoCloseable {
 
     private record Prepared(int status, byte[] body) {}
 
+    private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
+
     final List<Request> requests = new CopyOnWriteArrayList<>();
+
+    /** Runs before each answer, with the path. */
+    volatile Consumer<String> beforeAnswer = path -> {};
 
     private final HttpServer server;
     private final Map<String, List<Prepared>> answers = new HashMap<>();
@@ -51,6 +65,28 @@ final class StubNode implements AutoCloseable {
         return this;
     }
 
+    /** The entries of all requests to append, in their order. */
+    List<ExportedEntry> appended() {
+        return requests.stream()
+                .filter(request -> request.line().startsWith("POST /api/v1/append"))
+                .flatMap(request -> request.body().lines())
+                .flatMap(StubNode::entries)
+                .toList();
+    }
+
+    private static Stream<ExportedEntry> entries(String line) {
+        try (JsonReader reader = READERS.createReader(new StringReader(line))) {
+            JsonValue value = reader.readValue();
+            if (!(value instanceof JsonObject body)) {
+                return Stream.of(new ExportedEntry("", ((JsonString) value).getString()));
+            }
+            List<String> messages = body.containsKey("message")
+                    ? List.of(body.getString("message"))
+                    : body.getJsonArray("messages").getValuesAs(JsonString::getString);
+            return messages.stream().map(message -> new ExportedEntry(body.getString("stream", ""), message));
+        }
+    }
+
     private synchronized void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             requests.add(new Request(
@@ -58,6 +94,7 @@ final class StubNode implements AutoCloseable {
                     exchange.getRequestHeaders().getFirst("Authorization"),
                     exchange.getRequestHeaders().getFirst("Idempotency-Key"),
                     new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
+            beforeAnswer.accept(exchange.getRequestURI().getPath());
             List<Prepared> left =
                     answers.getOrDefault(exchange.getRequestURI().getPath(), List.of(new Prepared(404, new byte[0])));
             Prepared next = left.size() > 1 ? left.remove(0) : left.get(0);

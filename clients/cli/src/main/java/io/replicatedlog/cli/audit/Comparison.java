@@ -4,8 +4,10 @@ import io.replicatedlog.cli.audit.Runs.Run;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Compares one copy of the log with the evidence, in the order of the offsets, and reports in lines. Not thread-safe. */
 public final class Comparison {
@@ -17,6 +19,8 @@ public final class Comparison {
     public enum Verdict {
         MATCHES,
         UNKNOWN,
+        /** Entries have waited too long for a seal. */
+        OVERDUE,
         DIFFERS;
 
         public Verdict and(Verdict other) {
@@ -122,6 +126,27 @@ public final class Comparison {
     /** Notes that the log itself, and not only this copy, ends before {@link #end}. */
     public void shortenedTo(long logEnd) {
         differs("the log is shorter than what was sealed: " + Words.entries(logEnd, end) + " removed");
+    }
+
+    /**
+     * Reports the entries after the last sealed one.
+     *
+     * @param from the first of them that the copy has; at least {@link #end}
+     * @param copyEnd the committed end of the copy
+     * @param oldest the time of the entry at {@code from}; empty if there is none
+     * @param isOverdue tests the time of an entry; empty if entries may wait for ever
+     */
+    public void unsealed(long from, long copyEnd, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
+        if (isOverdue
+                .filter(test -> from > end || oldest.filter(test).isPresent())
+                .isPresent()) {
+            verdict = verdict.and(Verdict.OVERDUE);
+        }
+        if (from > end) {
+            report.accept(Words.entries(end, from) + " trimmed before any seal");
+        }
+        report.accept(Words.count(Math.max(0, copyEnd - from), "entry is", "entries are") + " unsealed"
+                + oldest.map(time -> ", since " + time).orElse(""));
     }
 
     /** Notes that the rest of the copy cannot be compared. */

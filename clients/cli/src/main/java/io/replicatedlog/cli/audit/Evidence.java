@@ -74,13 +74,12 @@ public final class Evidence {
         }
         SignerKey key = SignerKey.generate(origin);
         key.save(keyFile);
+        Checkpoint empty = Checkpoint.sign(0, Merkle.root(List.of()), key);
         FileSteps steps = new FileSteps();
         try (DurableFiles files = new DurableFiles(directory, steps)) {
             files.put(VERIFIER, (key.verifier() + "\n").getBytes(UTF_8));
             files.force();
-            files.put(
-                    CHECKPOINT,
-                    Checkpoint.sign(0, Merkle.root(List.of()), key).note().getBytes(UTF_8));
+            files.put(CHECKPOINT, empty.note().getBytes(UTF_8));
             files.force();
             steps.force(directory.toRealPath().getParent());
         } catch (IOException | RuntimeException e) {
@@ -89,6 +88,7 @@ public final class Evidence {
             }
             throw e;
         }
+        LastCheckpoint.beside(keyFile, key.verifier(), line -> {}).store(empty); // the first seal reports a failure
         return key.verifier();
     }
 

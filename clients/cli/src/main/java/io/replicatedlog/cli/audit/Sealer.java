@@ -30,36 +30,40 @@ public final class Sealer implements Closeable {
     private final DurableFiles files;
     private final TileWriter tiles;
     private final Runs runs;
+    private final LastCheckpoint last;
 
     /** As of the last commit. */
-    private Evidence evidence;
+    private volatile Evidence evidence;
 
     private String logId;
 
-    private Sealer(Path directory, SignerKey key, FileChannel lock, FileSteps steps) throws IOException {
+    private Sealer(Path directory, SignerKey key, LastCheckpoint last, FileChannel lock, FileSteps steps)
+            throws IOException {
         this.directory = directory;
         this.key = key;
         this.lock = lock;
         this.evidence = new Evidence(directory, key.verifier());
+        this.last = last;
+        last.requireContinuedBy(evidence, directory, key.verifier());
         this.runs = evidence.runs();
         this.logId = evidence.note(LOG_ID).strip();
         this.files = new DurableFiles(directory, steps);
         this.tiles = new TileWriter(evidence.tree(), files);
     }
 
-    /** Locks the evidence, and checks that this key has signed its checkpoint. */
-    public static Sealer open(Path directory, Path keyFile) throws IOException {
-        return open(directory, keyFile, new FileSteps());
+    /** Locks the evidence, and checks that this key has signed its checkpoint, and no later one. */
+    public static Sealer open(Path directory, Path keyFile, LastCheckpoint last) throws IOException {
+        return open(directory, keyFile, last, new FileSteps());
     }
 
-    static Sealer open(Path directory, Path keyFile, FileSteps steps) throws IOException {
+    static Sealer open(Path directory, Path keyFile, LastCheckpoint last, FileSteps steps) throws IOException {
         SignerKey key = SignerKey.read(keyFile, Evidence.verifierOf(directory));
         FileChannel lock = FileChannel.open(directory.resolve(LOCK), CREATE, WRITE);
         try {
             if (!acquire(lock)) {
                 throw new IOException("Another seal is running on " + directory);
             }
-            return new Sealer(directory, key, lock, steps);
+            return new Sealer(directory, key, last, lock, steps);
         } catch (IOException | RuntimeException e) {
             lock.close();
             throw e;
@@ -74,7 +78,7 @@ public final class Sealer implements Closeable {
         }
     }
 
-    /** The number of committed leaves. */
+    /** The number of committed leaves. Any thread may call this method. */
     public long size() {
         return evidence.size();
     }
@@ -130,6 +134,7 @@ public final class Sealer implements Closeable {
                     Checkpoint.sign(tiles.size(), root, key).note().getBytes(UTF_8));
             files.force();
             evidence = new Evidence(directory, key.verifier());
+            last.store(evidence.checkpoint());
             tiles.deleteReplacedPartials();
         }
         putIfChanged(LOG_ID, logId + "\n");

@@ -2,6 +2,7 @@ package io.replicatedlog.cli.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.backup.FileNames;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -55,12 +56,12 @@ public final class VerifierKey {
         if (!isKey && !exists(argument)) {
             throw new EvidenceException("The verifier key is neither a file nor of the form name+id+key");
         }
-        return isKey ? parse(text, "The verifier key") : read(Path.of(argument));
+        return isKey ? parse(text, "The verifier key") : read(FileNames.path(argument));
     }
 
     private static boolean exists(String file) {
         try {
-            return !file.isEmpty() && Files.exists(Path.of(file));
+            return !file.isEmpty() && Files.exists(FileNames.path(file));
         } catch (InvalidPathException e) {
             return false;
         }

@@ -1,5 +1,7 @@
 package io.replicatedlog.cli.audit;
 
+import static org.assertj.core.api.Assertions.fail;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +23,15 @@ record SampleEvidence(Path directory, Path keyFile, VerifierKey verifier) {
     }
 
     SampleEvidence seal(long from, long end) throws IOException {
-        try (Sealer sealer = Sealer.open(directory, keyFile)) {
+        try (Sealer sealer = Sealer.open(directory, keyFile, last())) {
             LongStream.range(from, end).mapToObj(SampleEvidence::leaf).forEach(sealer::add);
             sealer.commit();
         }
         return this;
+    }
+
+    LastCheckpoint last() {
+        return LastCheckpoint.beside(keyFile, verifier, line -> fail(line));
     }
 
     Evidence open() throws IOException {

@@ -133,7 +133,7 @@ class SealerTest {
     }
 
     private static void sealAfterAGap(SampleEvidence sample, FileSteps steps) throws IOException {
-        try (Sealer sealer = Sealer.open(sample.directory(), sample.keyFile(), steps)) {
+        try (Sealer sealer = Sealer.open(sample.directory(), sample.keyFile(), sample.last(), steps)) {
             sealer.useLog("some-log");
             LongStream.range(1_000, 1_400).mapToObj(SampleEvidence::leaf).forEach(sealer::add);
             sealer.commit();
@@ -157,7 +157,7 @@ class SealerTest {
     @Test
     void shouldRefuseASecondSeal() throws IOException {
         SampleEvidence sample = SampleEvidence.in(folder);
-        try (Sealer first = Sealer.open(sample.directory(), sample.keyFile())) {
+        try (Sealer first = Sealer.open(sample.directory(), sample.keyFile(), sample.last())) {
             first.add(SampleEvidence.leaf(0));
             assertThatThrownBy(() -> sample.seal(0, 2)).hasMessageStartingWith("Another seal is running");
             first.commit();

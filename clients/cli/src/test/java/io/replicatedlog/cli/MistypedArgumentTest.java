@@ -1,0 +1,190 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.cli.Sandbox.Result;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Every command that deletes or overwrites, against mistyped arguments. It must refuse at once, and change nothing: least of all
+ * something that did not exist when the command was given.
+ */
+@Timeout(60)
+class MistypedArgumentTest {
+
+    /** The commands that delete and overwrite nothing, whatever their arguments are. */
+    private static final List<String> HARMLESS = List.of(
+            "append",
+            "read",
+            "streams",
+            "consumers",
+            "status",
+            "members add",
+            "promote",
+            "check",
+            "audit verify",
+            "audit prove",
+            "audit check",
+            "completion");
+
+    /** @param calls the number of requests that may ask for a change, each of which the node refuses */
+    private record Row(String command, String arguments, String cause, int calls) {
+
+        Row(String command, String arguments, String cause) {
+            this(command, arguments, cause, 0);
+        }
+
+        @Override
+        public String toString() {
+            return command + " " + arguments;
+        }
+    }
+
+    private static final List<Row> TABLE = List.of(
+            new Row("trim", "30", "Offset 30 is beyond the end of the log, which is 10"),
+            new Row("trim", "11", "nothing was deleted"),
+            new Row("trim", "1 0", "Unmatched argument"),
+            new Row("trim", "3O", "is not a long"),
+            new Row("members remove", "http://later", "No member", 1),
+            new Row("consumers rewind", "c --to 30 --streams s", "Invalid offset 30"),
+            new Row("consumers rewind", "c --to 3", "check the name"),
+            new Row("backup", "@tiny", "not a backup"),
+            new Row("backup", "@diary", "not a backup"),
+            new Row("backup", "@data", "is a folder"),
+            new Row("backup", "/dev/full", "neither a file nor a pipe"),
+            new Row("backup", "@later", "Another process has written"),
+            new Row("restore", "@backup @data", "is not empty"),
+            new Row("restore", "@backup @evidence/tile", "is not empty"),
+            new Row("restore", "@backup @diary", "is not a directory"),
+            new Row("restore", "@data @backup", "directory"),
+            new Row("restore", "- @empty", "interrupted"),
+            new Row("salvage", "@data @tiny", "exists"),
+            new Row("salvage", "@data @backup", "exists"),
+            new Row("salvage", "@backup @data", "is a folder"),
+            new Row("salvage", "@evidence @new", "not a data directory"),
+            new Row("audit init", "@evidence --key @new", "is not an empty directory"),
+            new Row("audit init", "@empty --key @key", "exists"),
+            new Row("audit init", "@diary --key @new", "is not an empty directory"),
+            new Row("audit seal", "@data --key @key", "has no evidence"),
+            new Row("audit seal", "@evidence --key @diary", "is not a private key"),
+            new Row("audit seal", "@evidence --key @key --last-checkpoint @diary", "diary"),
+            new Row("audit seal", "@evidence --key @key --last-checkpoint @key", "key"),
+            new Row("audit seal", "@evidence --key @key --accept-replaced 1", "has nothing to accept"));
+
+    @TempDir
+    private Path folder;
+
+    private Sandbox box;
+
+    /** The files that must be there in the end. */
+    private final Map<Path, String> expected = new ConcurrentHashMap<>();
+
+    @BeforeEach
+    void open() {
+        box = new Sandbox(folder);
+    }
+
+    @AfterEach
+    void close() {
+        box.close();
+    }
+
+    static Stream<Row> rows() {
+        return TABLE.stream();
+    }
+
+    @Test
+    void shouldKnowEachCommand() {
+        assertThat(Stream.concat(HARMLESS.stream(), rows().map(Row::command).distinct()))
+                .containsExactlyInAnyOrderElementsOf(Sandbox.commands());
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void shouldRefuseAndChangeNothing(Row row) throws IOException {
+        prepare(row);
+        expected.putAll(files());
+
+        Result result = box.run(row.toString(), cutBackup());
+
+        assertThat(result.err().lines()).first().asString().contains(row.cause());
+        assertThat(result.status()).isNotZero();
+        assertThat(box.node.requests.stream().filter(request -> !request.line().startsWith("GET")))
+                .hasSize(row.calls());
+        assertThat(files()).isEqualTo(expected);
+    }
+
+    /** The node would accept each change at the second attempt, when the entries or the member have arrived. */
+    private void prepare(Row row) throws IOException {
+        box.write("tiny", "abc");
+        box.write("diary", "dear diary");
+        Files.copy(Sandbox.BACKUP, folder.resolve("backup"));
+        Files.createDirectory(folder.resolve("empty"));
+        box.succeed("restore @backup @data");
+        box.seal();
+        box.url = row.command().startsWith("audit") ? box.log.url() : box.node.url();
+        box.node
+                .on("/trim", 409, "{'type':'urn:replicated-log:problem:beyond-committed'}")
+                .on("/trim", 200, "{'start':30}")
+                .on("/cluster/nodes", 404, "{'detail':'No member'}")
+                .on("/cluster/nodes", 200, "{'state':'removed','done':true}")
+                .on("/streams/consumer:c", 200, "{'entries':[],'next':0,'start':0,'committed':10}")
+                .on("/streams/consumer:c", 200, "{'entries':[],'next':0,'start':0,'committed':30}")
+                .on("/backup", 200, Sandbox.backup());
+        box.node.beforeAnswer = path -> {
+            if (path.endsWith("/backup")) {
+                arrive("later");
+            }
+        };
+    }
+
+    /** A backup without its last byte. While it is read, a file arrives in the empty directory. */
+    private InputStream cutBackup() {
+        byte[] backup = Sandbox.backup();
+        return new ByteArrayInputStream(backup, 0, backup.length - 1) {
+            @Override
+            public synchronized int read(byte[] bytes, int offset, int length) {
+                arrive("empty/later");
+                return super.read(bytes, offset, length);
+            }
+        };
+    }
+
+    private void arrive(String name) {
+        try {
+            expected.put(box.write(name, "of another program"), "of another program");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The content of each file, except the lock of the directory that is empty. */
+    private Map<Path, String> files() throws IOException {
+        Map<Path, String> contents = new HashMap<>();
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(file, Files.readString(file, ISO_8859_1));
+            }
+        }
+        contents.remove(folder.resolve("empty/lock"));
+        return contents;
+    }
+}

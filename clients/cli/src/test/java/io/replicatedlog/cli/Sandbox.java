@@ -1,0 +1,181 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+
+/** A folder and stub nodes for commands. In a command line, {@code @} stands for the folder. */
+final class Sandbox implements AutoCloseable {
+
+    static final Path BACKUP =
+            Path.of("../../src/test/released/67b963b/data/full.backup").toAbsolutePath();
+
+    record Result(int status, String out, String err) {}
+
+    final Path folder;
+
+    /** A primary with ten entries. */
+    final StubNode node = new StubNode();
+
+    /** For {@code audit}; has two entries. */
+    final FakeLog log = new FakeLog();
+
+    private final List<Process> processes = new ArrayList<>();
+
+    /** The node that commands call. */
+    String url = node.url();
+
+    Sandbox(Path folder) {
+        this.folder = folder;
+        log.fillTo(2, "m");
+        node.on("/cluster", 200, """
+                {'role':'PRIMARY','url':'http://a','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':10,
+                'committed':10,'secondaries':[]}""");
+    }
+
+    /** The names of all commands that do something, like {@code audit seal}. */
+    static List<String> commands() {
+        Shell shell = new Shell(null, null, null, Map.of(), any -> false);
+        return commands(Program.parser(shell)).toList();
+    }
+
+    private static Stream<String> commands(CommandLine parent) {
+        return parent.getSubcommands().values().stream().flatMap(command -> {
+            boolean isGroup = !command.getSubcommands().isEmpty() && !(command.getCommand() instanceof Callable);
+            String name = command.getCommandSpec().qualifiedName().replace("replicated-log ", "");
+            return Stream.concat(isGroup ? Stream.empty() : Stream.of(name), commands(command));
+        });
+    }
+
+    static byte[] backup() {
+        try {
+            return Files.readAllBytes(BACKUP);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Makes {@code evidence} and {@code key}, and lets commands call the log that is sealed. */
+    void seal() {
+        url = log.url();
+        succeed("audit init @evidence --key @key");
+        succeed("audit seal @evidence --key @key");
+    }
+
+    Path write(String name, String text) throws IOException {
+        Path file = folder.resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.writeString(file, text);
+    }
+
+    String succeed(String line) {
+        Result result = run(line, new ByteArrayInputStream(new byte[0]));
+        assertThat(result.status()).as(result.err()).isZero();
+        return result.out();
+    }
+
+    /** Runs a command in this process. */
+    Result run(String line, InputStream in) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Result result = run(line, in, out);
+        return new Result(result.status(), out.toString(UTF_8), result.err());
+    }
+
+    Result run(String line, InputStream in, OutputStream out) {
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Shell shell = new Shell(in, out, err, Map.of("REPLICATEDLOG_URL", url), any -> false);
+        int status = Program.run(shell, arguments(line, folder + "/").toArray(String[]::new));
+        return new Result(status, "", err.toString(UTF_8));
+    }
+
+    private static List<String> arguments(String line, String folder) {
+        return Stream.of(line.split(" ")).map(word -> word.replace("@", folder)).toList();
+    }
+
+    /**
+     * Runs a command as a process without a locale, in the folder. Its standard error is a file.
+     *
+     * @param perl statements that prepare the process, with {@code nonblocking(HANDLE)} and {@code fill()} for standard output
+     */
+    Process start(String perl, String line) throws IOException {
+        String script = """
+                use Fcntl;
+                sub nonblocking { fcntl($_[0], F_SETFL, O_NONBLOCK) or die }
+                sub fill { nonblocking(STDOUT); 1 while syswrite(STDOUT, "\\n" x 4096); fcntl(STDOUT, F_SETFL, 0) }
+                $SIG{INT} = 'DEFAULT';
+                %s;
+                exec @ARGV""".formatted(perl);
+        List<String> command = new ArrayList<>(List.of(
+                "perl",
+                "-e",
+                script,
+                "--",
+                System.getProperty("java.home") + "/bin/java",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-XX:-UsePerfData",
+                "-cp",
+                System.getProperty("java.class.path"),
+                Main.class.getName()));
+        command.addAll(arguments(line, ""));
+        ProcessBuilder builder =
+                new ProcessBuilder(command).directory(folder.toFile()).redirectError(errors().toFile());
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().put("REPLICATEDLOG_URL", url);
+        Process process = builder.start();
+        processes.add(process);
+        return process;
+    }
+
+    /** Waits for the end, and then reads the rest of the output. */
+    Result finish(Process process) throws IOException, InterruptedException {
+        int status = process.waitFor();
+        return new Result(
+                status, new String(process.getInputStream().readAllBytes(), UTF_8), Files.readString(errors()));
+    }
+
+    private Path errors() {
+        return folder.resolve("errors.txt");
+    }
+
+    static void signal(String name, Process process) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    /** Returns whether a thread of the process waits for room in a pipe. */
+    static boolean waitsForItsReader(Process process) throws IOException {
+        try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
+            return threads.anyMatch(thread -> {
+                try {
+                    return Files.readString(thread.resolve("wchan")).matches(".*pipe_(write|wait).*");
+                } catch (IOException ended) {
+                    return false;
+                }
+            });
+        }
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        node.close();
+        log.close();
+    }
+}

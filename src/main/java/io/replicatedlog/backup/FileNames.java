@@ -1,0 +1,45 @@
+package io.replicatedlog.backup;
+
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Turns an operator's argument into a path. Java decodes names with the character set of the locale, and replaces bytes that
+ * this set lacks. Such a name leads to another file, and so does every relative path in such a working directory.
+ */
+public final class FileNames {
+
+    private static final char REPLACEMENT = '\uFFFD';
+
+    private FileNames() {}
+
+    /** The name of a file is not valid in the locale. The message names the cure. */
+    public static final class UndecodableException extends IllegalArgumentException {
+
+        private static final long serialVersionUID = 1;
+
+        private UndecodableException(String what) {
+            super("The name of " + what + " is not valid in the locale's character set, "
+                    + System.getProperty("sun.jnu.encoding") + "; set LC_ALL=C.UTF-8, and use a name in UTF-8");
+        }
+    }
+
+    /** @throws UndecodableException if Java would use another file */
+    public static Path path(String name) {
+        if (name.indexOf(REPLACEMENT) >= 0) {
+            throw new UndecodableException(name);
+        }
+        Path path = Path.of(name);
+        if (!path.isAbsolute() && workingDirectoryFault().isPresent()) {
+            throw workingDirectoryFault().orElseThrow();
+        }
+        return path;
+    }
+
+    /** Empty if Java has decoded the name of the working directory. */
+    public static Optional<UndecodableException> workingDirectoryFault() {
+        return System.getProperty("user.dir").indexOf(REPLACEMENT) >= 0
+                ? Optional.of(new UndecodableException("the working directory"))
+                : Optional.empty();
+    }
+}
