@@ -55,7 +55,10 @@ public record Backups(
                 results.accept(holds(file, content));
             } else {
                 try (Outlet outlet = outlet(target, file)) {
-                    notes.accept(holds(STANDARD, new Save(node.get(), saving).to(outlet)));
+                    Content content = new Save(node.get(), saving).to(outlet);
+                    if (!target.receivesErrors()) {
+                        notes.accept(holds(STANDARD, content));
+                    }
                 }
             }
         } catch (DamagedBackupException e) {
@@ -122,6 +125,9 @@ public record Backups(
     /** Writes the intact entries of a data directory to a new backup, and lists the others. */
     public void salvage(Path directory, String file) throws IOException {
         Target target = Target.of(file);
+        if (target.receivesErrors()) {
+            throw new IOException("The list of lost entries would spoil the backup; redirect standard error elsewhere");
+        }
         reached.accept("the backup is incomplete");
         Salvage.Result result;
         if (target == Target.FILE) {

@@ -42,6 +42,12 @@ public enum Target {
                 file + " is neither a file nor a pipe; to write to a device, name the file - and redirect it");
     }
 
+    /** Returns whether a line on standard error would end up in the backup, as after {@code 2>&1}. */
+    boolean receivesErrors() {
+        Path errors = Path.of("/dev/stderr");
+        return this == STANDARD_OUTPUT && isSame(errors, "/dev/stdout") && !isSame(errors, "/dev/null");
+    }
+
     private static boolean isSame(Path path, String other) {
         try {
             return Files.isSameFile(path, Path.of(other));

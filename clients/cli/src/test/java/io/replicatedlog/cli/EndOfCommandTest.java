@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.cli.Sandbox.Result;
 import java.io.ByteArrayInputStream;
@@ -430,7 +431,7 @@ class EndOfCommandTest {
         }
     }
 
-    /** Java cannot decode the name of the working directory. Only the shell sees whether another directory was made. */
+    /** Java cannot decode the name of the working directory. */
     @ParameterizedTest
     @MethodSource("rows")
     @Tag("exhaustive")
@@ -575,14 +576,46 @@ class EndOfCommandTest {
         }
     }
 
-    @Test
-    void shouldWriteOnlyTheBackupToAnotherNameOfStandardOutput() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "open(STDERR, '>&STDOUT')"})
+    void shouldWriteOnlyTheBackupToAnotherNameOfStandardOutput(String redirection) throws Exception {
         box.node.on("/backup", 200, Sandbox.backup());
 
-        Result result = box.finish(box.start("open(STDOUT, '>', 'saved')", "backup /dev/stdout"));
+        Result result = box.finish(box.start("open(STDOUT, '>', 'saved'); " + redirection, "backup /dev/stdout"));
 
         assertThat(result.status()).as(result.err()).isZero();
         assertThat(folder.resolve("saved")).hasBinaryContent(Sandbox.backup());
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void shouldNotSalvageIntoTheStreamOfItsReport() throws Exception {
+        box.succeed("restore " + Sandbox.BACKUP + " @data");
+
+        Result result = box.finish(box.start("open(STDERR, '>&STDOUT')", "salvage @data -"));
+
+        assertThat(result.out()).contains("would spoil the backup").hasLineCount(1);
+        assertThat(result.status()).isEqualTo(1);
+    }
+
+    /** The command is the leader of its job only if the shell replaces itself. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("exhaustive")
+    void shouldAskAnOperatorButNoScriptOnTheSameTerminal(boolean isScript) throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "script of util-linux is installed");
+        box.node.on("/trim", 200, "{'start':5}");
+        String command = "join(' ', map { quotemeta } @ARGV)";
+        Process process = box.start(
+                "@ARGV = ('script', '-qec', " + (isScript ? command + " . '; exit $?'" : "'exec ' . " + command)
+                        + ", '/dev/null')",
+                "trim 5");
+        type(process, "n\n");
+
+        Result result = box.finish(process);
+
+        assertThat(result.out()).contains(isScript ? "Deleted 5 entries" : "[y/N] ");
+        assertThat(result.status()).isEqualTo(isScript ? 0 : 1);
     }
 
     @ParameterizedTest
