@@ -1,5 +1,6 @@
 package io.replicatedlog.cli.node;
 
+import io.replicatedlog.backup.FileNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -44,7 +45,7 @@ final class NodeHome implements AutoCloseable {
     static NodeHome claim(Map<String, String> environment, Path home, Path temporary) throws IOException {
         String exact = environment.getOrDefault("WLP_JAR_EXTRACT_DIR", "");
         if (!exact.isEmpty()) {
-            return lock(Path.of(exact), true).orElseThrow(() -> new IOException("Another node uses " + exact));
+            return lock(FileNames.path(exact), true).orElseThrow(() -> new IOException("Another node uses " + exact));
         }
         Path root = root(environment.getOrDefault("WLP_JAR_EXTRACT_ROOT", ""), home, temporary);
         String port = "on".equals(environment.get("TLS"))
@@ -60,7 +61,7 @@ final class NodeHome implements AutoCloseable {
 
     private static Path root(String configured, Path home, Path temporary) throws IOException {
         if (!configured.isEmpty()) {
-            return Path.of(configured);
+            return FileNames.path(configured);
         }
         if (home.isAbsolute() && Files.isDirectory(home) && Files.isWritable(home)) {
             return home.resolve(".replicated-log");

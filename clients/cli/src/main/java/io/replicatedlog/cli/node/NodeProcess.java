@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.node;
 
 import io.replicatedlog.backup.Backups;
+import io.replicatedlog.backup.FileNames;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
@@ -57,6 +58,9 @@ public final class NodeProcess {
         } catch (IOException e) {
             System.err.println("Node stops, the server cannot be unpacked or started: " + Backups.explain(e)
                     + "; WLP_JAR_EXTRACT_ROOT chooses the directory");
+            return UNUSABLE_STORAGE;
+        } catch (FileNames.UndecodableException e) {
+            System.err.println("Node stops: " + e.getMessage());
             return UNUSABLE_STORAGE;
         } finally {
             try {
