@@ -1,6 +1,7 @@
 package io.replicatedlog.access;
 
 import java.util.Locale;
+import java.util.Optional;
 
 /** The refusal of a request because of its token. The message is for the client, and quotes nothing from the token. */
 public final class AccessRefusedException extends Exception {
@@ -24,9 +25,22 @@ public final class AccessRefusedException extends Exception {
 
     private final Reason reason;
 
+    private final transient Caller caller;
+
     public AccessRefusedException(Reason reason, String message) {
+        this(reason, message, null);
+    }
+
+    /** @param caller of a token whose signature is valid */
+    public AccessRefusedException(Reason reason, String message, Caller caller) {
         super(message, null, false, false);
         this.reason = reason;
+        this.caller = caller;
+    }
+
+    /** Empty unless the token's signature is valid. */
+    public Optional<Caller> caller() {
+        return Optional.ofNullable(caller);
     }
 
     public Reason reason() {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
@@ -161,7 +162,9 @@ final class IssuerKeys {
                 present = Optional.of(fetched);
             }
             if (isNew || isFailing) {
-                LOG.info("Read " + fetched.keys().size() + " keys for tokens from " + place);
+                LOG.log(
+                        fetched.keys().isEmpty() ? Level.WARNING : Level.INFO,
+                        "Read " + fetched.keys().size() + " keys for tokens from " + place);
             }
         } else if (!isFailing) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.runtime.AccessFiles;
 import io.replicatedlog.runtime.ConfigurationException;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPInputStream;
 
 /**
  * A file or URL with keys. Immutable.
@@ -24,7 +26,7 @@ import java.util.concurrent.TimeUnit;
  */
 record KeyPlace(String setting, String location) {
 
-    static final int TIMEOUT_S = 5;
+    static final int TIMEOUT_S = 15;
 
     private static final int MAX_BYTES = 1024 * 1024;
 
@@ -86,12 +88,25 @@ record KeyPlace(String setting, String location) {
             if (failure != null) {
                 text.completeExceptionally(failure);
             } else if (answer.statusCode() == 200) {
-                text.complete(body.toString(UTF_8));
+                try (InputStream bytes = decoded(answer, new ByteArrayInputStream(body.toByteArray()))) {
+                    text.complete(new String(bytes.readNBytes(MAX_BYTES), UTF_8));
+                } catch (IOException e) {
+                    text.completeExceptionally(e);
+                }
             } else {
                 text.completeExceptionally(new IOException("status " + answer.statusCode()));
             }
         });
         return text.orTimeout(TIMEOUT_S, TimeUnit.SECONDS).whenComplete((done, failure) -> sent.cancel(true));
+    }
+
+    /** Some issuers compress their answer although the request does not allow it. */
+    private static InputStream decoded(HttpResponse<Void> answer, InputStream body) throws IOException {
+        return "gzip"
+                        .equalsIgnoreCase(
+                                answer.headers().firstValue("Content-Encoding").orElse(""))
+                ? new GZIPInputStream(body)
+                : body;
     }
 
     private Path file() {

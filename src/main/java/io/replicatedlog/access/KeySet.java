@@ -92,6 +92,7 @@ record KeySet(List<Named> keys) {
 
     private static Optional<Named> fromJwk(Map<String, Object> json, boolean isPrivate) {
         try {
+            json.remove("use", "");
             JWK jwk = JWK.parse(json);
             boolean isForOtherUse = (isPrivate ? "sig" : "enc").equals(json.get("use"));
             if (isForOtherUse || !(jwk instanceof AsymmetricJWK pair)) {

@@ -71,7 +71,9 @@ public final class TokenCheck {
         long nowMs = clock.wallClockMs();
         if (nowMs - settings.skewMs >= verified.untilMs()) {
             throw new AccessRefusedException(
-                    EXPIRED_TOKEN, "The token expired at " + Instant.ofEpochMilli(verified.untilMs()));
+                    EXPIRED_TOKEN,
+                    "The token expired at " + Instant.ofEpochMilli(verified.untilMs()),
+                    verified.caller());
         }
         if (nowMs + settings.skewMs < verified.fromMs()) {
             throw invalid("The token is not valid before " + Instant.ofEpochMilli(verified.fromMs()));
@@ -103,7 +105,8 @@ public final class TokenCheck {
         if (settings.maxAgeMs > 0) {
             untilMs = Math.min(untilMs, timeMs(json, "iat") + settings.maxAgeMs);
         }
-        long fromMs = json.get("nbf") == null ? 0 : timeMs(json, "nbf");
+        long fromMs = Math.max(
+                json.get("nbf") == null ? 0 : timeMs(json, "nbf"), json.get("iat") == null ? 0 : timeMs(json, "iat"));
         return new Verified(new Caller(name, claims.roles(), untilMs), fromMs, untilMs, checkSignature(signed));
     }
 

@@ -13,6 +13,7 @@ import io.replicatedlog.protocol.HttpClients;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.runtime.OnceAMinute;
 import io.replicatedlog.runtime.Settings;
 import jakarta.annotation.security.PermitAll;
 import jakarta.annotation.security.RolesAllowed;
@@ -37,7 +38,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeSet;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.Counter;
@@ -56,7 +57,6 @@ public class ClientAccess implements DynamicFeature {
     private static final Logger LOG = Logger.getLogger(ClientAccess.class.getName());
 
     private static final String SCHEME = "Bearer";
-    private static final long LOG_PERIOD_MS = 60_000;
     private static final int MAX_LOGGED_CHARS = 200;
 
     @Inject
@@ -73,8 +73,7 @@ public class ClientAccess implements DynamicFeature {
 
     private final Map<Reason, Counter> refused = new EnumMap<>(Reason.class);
 
-    /** For each reason, the period in which it was logged last. */
-    private final Map<Reason, Long> logged = new ConcurrentHashMap<>();
+    private final OnceAMinute<Reason> logged = new OnceAMinute<>();
 
     private Optional<String> cookie;
 
@@ -131,7 +130,7 @@ public class ClientAccess implements DynamicFeature {
             Caller caller = tokens.check(token(request));
             if (roles.stream().noneMatch(caller.roles()::contains)) {
                 throw new AccessRefusedException(
-                        Reason.MISSING_ROLE, "The token lacks the role " + String.join(" or ", roles));
+                        Reason.MISSING_ROLE, "The token lacks the role " + String.join(" or ", roles), caller);
             }
             request.setSecurityContext(
                     new Admitted(caller, request.getSecurityContext().isSecure()));
@@ -145,13 +144,23 @@ public class ClientAccess implements DynamicFeature {
         Optional<String> token = cookie.isPresent()
                 ? Optional.ofNullable(request.getCookies().get(cookie.get())).map(Cookie::getValue)
                 : Optional.ofNullable(request.getHeaderString(HttpHeaders.AUTHORIZATION))
-                        .filter(value -> value.regionMatches(true, 0, SCHEME + " ", 0, SCHEME.length() + 1))
-                        .map(value -> value.substring(SCHEME.length()).strip());
+                        .map(ClientAccess::withoutScheme);
         return token.filter(text -> !text.isEmpty())
                 .orElseThrow(() -> new AccessRefusedException(
                         Reason.MISSING_TOKEN,
                         "Send a valid token: "
                                 + cookie.map(name -> "Cookie: " + name + "=…").orElse("Authorization: Bearer …")));
+    }
+
+    /** A token alone counts too. Empty for another scheme. */
+    private static String withoutScheme(String authorization) {
+        int space = authorization.indexOf(' ');
+        if (space < 0) {
+            return SCHEME.equalsIgnoreCase(authorization) ? "" : authorization;
+        }
+        return SCHEME.equalsIgnoreCase(authorization.substring(0, space))
+                ? authorization.substring(space).strip()
+                : "";
     }
 
     /** The challenges are those of RFC 6750. */
@@ -177,14 +186,20 @@ public class ClientAccess implements DynamicFeature {
     /** Senders hide refusals, so the operator must see them here. A browser's first request has no token. */
     private void report(ContainerRequestContext request, AccessRefusedException refusal) {
         refused.get(refusal.reason()).inc();
-        Long period = Clock.SYSTEM.nowMs() / LOG_PERIOD_MS;
-        if (refusal.reason() != Reason.MISSING_TOKEN && !period.equals(logged.put(refusal.reason(), period))) {
-            String path = request.getUriInfo().getRequestUri().getRawPath();
+        if (refusal.reason() != Reason.MISSING_TOKEN && logged.isDue(refusal.reason())) {
+            String whose = refusal.caller()
+                    .map(caller ->
+                            " of " + shown(caller.name()) + " " + shown(new TreeSet<>(caller.roles()).toString()))
+                    .orElse("");
             LOG.warning("Refused " + request.getMethod() + " "
-                    + path.substring(0, Math.min(path.length(), MAX_LOGGED_CHARS))
-                    + ", " + refusal.reason() + ": " + refusal.getMessage()
+                    + shown(request.getUriInfo().getRequestUri().getRawPath())
+                    + whose + ", " + refusal.reason() + ": " + refusal.getMessage()
                     + " (logged once a minute; replicatedlog_refused_requests_total counts all)");
         }
+    }
+
+    private static String shown(String text) {
+        return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
     }
 
     private record Admitted(Caller caller, boolean isSecure) implements SecurityContext {

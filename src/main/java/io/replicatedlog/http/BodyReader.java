@@ -172,7 +172,8 @@ public final class BodyReader {
                 throw new BadRequestProblem(
                         ProblemType.TOO_LARGE, "The limit of a request body is " + limitBytes + " bytes; split it");
             }
-            requirePace(length, nanoTime.getAsLong() - startNs);
+            // The server collects many kilobytes before a read returns; those have arrived too.
+            requirePace((long) length + body.available(), nanoTime.getAsLong() - startNs);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.replicatedlog.http;
 
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.NodeThreads;
+import jakarta.inject.Inject;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;
 import jakarta.servlet.ServletException;
@@ -10,7 +13,6 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -28,19 +30,36 @@ public class SlowSenders extends HttpFilter {
     /** The bodies for which a thread waits, the longest wait first. Guarded by this. */
     private final transient Set<Body> waiting = new LinkedHashSet<>();
 
+    @Inject
+    private transient NodeThreads threads;
+
+    @Override
+    public void init() {
+        threads.every(1_000, this::refuseOverdue);
+    }
+
+    /** A read never returns while the sender drips only the framing of chunks, so {@link BodyReader} cannot see the time. */
+    private synchronized void refuseOverdue() {
+        long beganBeforeMs = Clock.SYSTEM.nowMs() - 1_000L * BodyReader.MAX_S;
+        waiting.stream().filter(body -> body.beganMs < beganBeforeMs).toList().forEach(this::refuse);
+    }
+
+    /** The lock keeps the request from ending meanwhile: the server would reuse its objects for another client. */
+    private synchronized void refuse(Body body) {
+        body.transfer.endInput();
+        waiting.remove(body);
+    }
+
     @Override
     protected void doFilter(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
             throws IOException, ServletException {
         chain.doFilter(request.getMethod().equals("GET") ? request : new Watched(request), response);
     }
 
-    /** The lock keeps the refused request from ending meanwhile: the server would reuse its objects for another client. */
     private synchronized void beginWait(Body body) {
         waiting.add(body);
         if (waiting.size() > MOST) {
-            Iterator<Body> longest = waiting.iterator();
-            longest.next().transfer.endInput();
-            longest.remove();
+            refuse(waiting.iterator().next());
         }
     }
 
@@ -65,6 +84,7 @@ public class SlowSenders extends HttpFilter {
 
         private final ServletInputStream bytes;
         private final Transfer transfer;
+        private final long beganMs = Clock.SYSTEM.nowMs();
 
         private Body(ServletInputStream bytes, Transfer transfer) {
             this.bytes = bytes;
@@ -95,8 +115,8 @@ public class SlowSenders extends HttpFilter {
             if (!endWait(this)) {
                 throw new BadRequestProblem(
                         ProblemType.TOO_SLOW,
-                        "This node waits for " + MOST
-                                + " bodies, and this one has paused for the longest time; send it without pauses");
+                        "The body took longer than " + BodyReader.MAX_S + " s, or paused while this node waited for "
+                                + MOST + " others; send it without pauses");
             }
         }
 

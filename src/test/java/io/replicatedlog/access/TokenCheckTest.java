@@ -91,6 +91,7 @@ class TokenCheckTest {
             "iss":"me","sub":"a","exp":"1000001"                |                               | no exp
             "iss":"me","sub":"a","exp":2000000,"nbf":1000300    |                               |
             "iss":"me","sub":"a","exp":2000000,"nbf":1000301    |                               | not valid before
+            "iss":"me","sub":"a","exp":2000000,"iat":1000301    | token.age=60                  | not valid before
             "iss":"me","sub":"a","exp":2000000,"iat":999900     | token.age=60                  |
             "iss":"me","sub":"a","exp":2000000,"iat":999000     | token.age=60                  | expired
             "iss":"me","sub":"a","exp":2000000                  | token.age=60                  | no iat
@@ -265,6 +266,7 @@ class TokenCheckTest {
                 pem.replace("\r\n", ""),
                 der,
                 jwk,
+                jwk.replace("{", "{\"use\":\"\","),
                 set,
                 Base64URL.encode(set).toString())) {
             Path file = Files.write(directory.resolve("key"), form.getBytes(UTF_8));

@@ -84,6 +84,19 @@ class BodyReaderTest {
     }
 
     @Test
+    void shouldCountTheBytesThatTheServerHasCollected() throws IOException {
+        InputStream collected = new ByteArrayInputStream(new byte[30_000]) {
+            @Override
+            public synchronized int read(byte[] into, int from, int max) {
+                now.addAndGet(pos == 0 ? TimeUnit.SECONDS.toNanos(15) : 0);
+                return super.read(into, from, max);
+            }
+        };
+
+        assertThat(reader.read(collected, UNCHANGED)).hasSize(30_000);
+    }
+
+    @Test
     void shouldAcceptAPauseWithinTheGracePeriod() throws IOException {
         SlowStream paused = new SlowStream(2, 1, BodyReader.GRACE_S * 1_000 / 2);
 

@@ -3,7 +3,7 @@ package io.replicatedlog.api.ingest;
 import static io.replicatedlog.primary.ReplicationMeters.described;
 
 import io.replicatedlog.protocol.WireJson;
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.OnceAMinute;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.Json;
@@ -16,9 +16,7 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.annotation.Annotation;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.metrics.Metadata;
 import org.eclipse.microprofile.metrics.MetricRegistry;
@@ -39,14 +37,12 @@ public class IngestRefusals implements ContainerResponseFilter {
 
     private static final String OTLP_PATH = IngestResource.PATH + "/[^/]+" + IngestResource.OTLP_LOGS + "/?";
 
-    private static final long LOG_PERIOD_MS = 60_000;
     private static final int MAX_LOGGED_CHARS = 500;
 
     @Inject
     private MetricRegistry registry;
 
-    /** By the type of a problem, the period in which it was logged last. */
-    private final Map<String, Long> logged = new ConcurrentHashMap<>();
+    private final OnceAMinute<String> logged = new OnceAMinute<>();
 
     @Override
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
@@ -74,8 +70,7 @@ public class IngestRefusals implements ContainerResponseFilter {
         }
         String type = problem.getString("type", "other").replace(WireJson.PROBLEM, "");
         registry.counter(REFUSED, new Tag("problem", type)).inc();
-        Long period = Clock.SYSTEM.nowMs() / LOG_PERIOD_MS;
-        if (!period.equals(logged.put(type, period))) {
+        if (logged.isDue(type)) {
             String what = (request.getUriInfo().getPath() + " with " + status + " " + type + ": "
                             + problem.getString("detail", ""))
                     .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");

@@ -115,6 +115,15 @@ class AccessControlIT {
         assertThat(anonymous.append("x", 1).headers()).containsKey("www-authenticate");
     }
 
+    @ParameterizedTest
+    @CsvSource({"'', 200", "'bearer  ', 200", "'Digest ', 401"})
+    void shouldTakeATokenWithAndWithoutItsScheme(String scheme, int status) {
+        String authorization = "Authorization: " + scheme + TOKENS.of("log-reader") + "\r\n";
+
+        assertThat(RawHttp.get(cluster.primary(), "/api/v1/cluster", HOST + authorization))
+                .startsWith("HTTP/1.1 " + status);
+    }
+
     @Test
     void shouldRefuseInvalidTokens() {
         String group = "log-admin";

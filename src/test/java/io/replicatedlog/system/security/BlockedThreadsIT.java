@@ -1,7 +1,5 @@
 package io.replicatedlog.system.security;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,9 +10,11 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.Pause;
+import io.replicatedlog.system.fixture.SecuredCluster;
+import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.Tokens;
-import io.replicatedlog.system.security.SecuredCluster.Member;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -31,7 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
@@ -66,6 +70,9 @@ class BlockedThreadsIT {
     /** Ends what a way has begun. */
     private static final List<AutoCloseable> HELD = new CopyOnWriteArrayList<>();
 
+    private static final ScheduledExecutorService DRIPS = Executors.newSingleThreadScheduledExecutor();
+    private static Socket endless;
+
     private interface Way {
         void begin() throws Exception;
     }
@@ -76,7 +83,12 @@ class BlockedThreadsIT {
                 "blocked-threads",
                 Map.of("REPLICATEDLOG_TESTING_API_ENABLED", "true", "REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000"));
         cluster.start();
-        LogClient admin = cluster.awaitPrimary().admin();
+        Member first = cluster.awaitPrimary();
+        endless = dripWithoutEnd(cluster.members.stream()
+                .filter(member -> member != first)
+                .findFirst()
+                .orElseThrow());
+        LogClient admin = first.admin();
         for (int megabytes = 0; megabytes < 8; megabytes++) {
             assertThat(admin.post("/api/v1/append", LogClient.bulk("x".repeat(10_000), 100, 3))
                             .status())
@@ -84,9 +96,38 @@ class BlockedThreadsIT {
         }
     }
 
+    /** A body that never ends is checked last, because its limit is a minute. */
     @AfterAll
-    static void stop() {
-        cluster.close();
+    static void stop() throws IOException {
+        try (Socket socket = endless) {
+            assertThat(new String(socket.getInputStream().readNBytes(12), UTF_8))
+                    .isEqualTo("HTTP/1.1 408");
+        } finally {
+            DRIPS.shutdownNow();
+            cluster.close();
+        }
+    }
+
+    /** Sends only the framing of a chunk, a byte at a time, and so never pauses. */
+    private static Socket dripWithoutEnd(Member node) throws IOException {
+        Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(node.node().url()).getPort());
+        socket.setSoTimeout(75_000);
+        String head = post("/api/v1/append") + token()
+                + "Content-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\n10;";
+        socket.getOutputStream().write(head.getBytes(UTF_8));
+        DRIPS.scheduleWithFixedDelay(
+                () -> {
+                    try {
+                        socket.getOutputStream().write('a');
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                },
+                2,
+                2,
+                TimeUnit.SECONDS);
+        return socket;
     }
 
     @BeforeEach
@@ -192,7 +233,8 @@ class BlockedThreadsIT {
                 .startsWith("Bearer error=\"invalid_token\", error_description=\"The token expired at 20");
         assertThat(reader.status()).isEqualTo(403);
         assertThat(reader.json().getString("detail")).contains("log-writer");
-        assertThat(secondary.node().log()).contains("/api/v1/ingest/t, expired-token: The token expired at");
+        assertThat(secondary.node().log())
+                .contains("/api/v1/ingest/t of alice [log-writer], expired-token: The token expired at");
         assertThat(Metrics.of(client).value("replicatedlog_refused_requests_total"))
                 .isEqualTo(before + 2);
     }

@@ -11,6 +11,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Metrics;
+import io.replicatedlog.system.fixture.PublicIssuer;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
