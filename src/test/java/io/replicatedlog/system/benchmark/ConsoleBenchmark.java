@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Browser;
+import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import java.time.Duration;
@@ -22,6 +23,9 @@ import org.openqa.selenium.chrome.ChromeDriver;
 class ConsoleBenchmark {
 
     private static final int LOADS = 200;
+
+    /** Between two appends; without it, they take the processors from the browser. */
+    private static final int PAUSE_MS = 20;
 
     @Test
     void shouldMissNoHeartbeat() throws Exception {
@@ -62,6 +66,7 @@ class ConsoleBenchmark {
 
     /** @return the time of the answer, in milliseconds */
     private static long append(Member primary) {
+        Pause.ofMs(PAUSE_MS);
         long startNs = System.nanoTime();
         assertThat(primary.admin().append("under way", 2).status()).isEqualTo(200);
         return (System.nanoTime() - startNs) / 1_000_000;
