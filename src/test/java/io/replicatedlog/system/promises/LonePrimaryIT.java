@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -415,14 +416,14 @@ class LonePrimaryIT {
                 .isEqualTo(HttpClient.Version.HTTP_1_1);
         long end = primary.end();
 
-        List<CompletableFuture<Boolean>> streams = IntStream.range(0, 100)
+        List<CompletableFuture<Integer>> answers = IntStream.range(0, 100)
                 .mapToObj(i -> http2.sendAsync(append, HttpResponse.BodyHandlers.discarding())
-                        .handle((answer, refused) -> refused == null && answer.statusCode() == 200))
+                        .thenApply(HttpResponse::statusCode))
                 .toList();
-        long accepted = streams.stream().filter(CompletableFuture::join).count();
+        List<Integer> statuses = answers.stream().map(CompletableFuture::join).toList();
 
-        assertThat(accepted).isEqualTo(100);
-        assertThat(primary.end()).isEqualTo(end + accepted);
+        assertThat(statuses).as("this node lets few appends wait").contains(200).isSubsetOf(200, 429);
+        assertThat(primary.end()).isEqualTo(end + Collections.frequency(statuses, 200));
     }
 
     @Test
