@@ -57,6 +57,8 @@ class FileAndPortSettingsTest {
             MP_JWT_VERIFY_PUBLICKEY_LOCATION | closed-file     | Stops: MP_JWT_VERIFY_PUBLICKEY_LOCATION | permission denied
             MP_JWT_VERIFY_PUBLICKEY_LOCATION | node.p12        | Stops: MP_JWT_VERIFY_PUBLICKEY_LOCATION | has no public key
             MP_JWT_VERIFY_PUBLICKEY_LOCATION | empty           | Stops: MP_JWT_VERIFY_PUBLICKEY_LOCATION | the file is empty
+            MP_JWT_DECRYPT_KEY_LOCATION      | missing         | Stops: MP_JWT_DECRYPT_KEY_LOCATION is "~/missing" | no such file
+            MP_JWT_DECRYPT_KEY_LOCATION      | key.pem         | Stops: MP_JWT_DECRYPT_KEY_LOCATION | has no private key
             TLS_KEY_STORE                    | node.p12        | Starts | TLS_KEY_STORE=~/node.p12
             TLS_KEY_STORE                    | earlier.p12     | Starts | TLS_KEY_STORE=~/output/node/resources/security/earlier.p12
             TLS_KEY_STORE                    | missing         | Stops: TLS_KEY_STORE is "~/missing" | no such file
