@@ -36,6 +36,7 @@ final class IssuerKeys {
     private final Supplier<CompletionStage<String>> source;
     private final Scheduler scheduler;
     private final Clock clock;
+    private final CompletableFuture<Void> firstFetch = new CompletableFuture<>();
 
     /** Empty until the first fetch succeeds. Replaced only by a different set. Written under the monitor. */
     private volatile Optional<KeySet> present;
@@ -78,10 +79,13 @@ final class IssuerKeys {
     }
 
     /** Begins to fetch; called once. */
-    synchronized void start() {
-        isWanted = true;
-        endedMs = clock.nowMs() - pauseMs;
-        scheduleNext();
+    void start() {
+        fetch(1);
+    }
+
+    /** Completes when the first fetch has ended, with or without keys. */
+    CompletableFuture<Void> firstFetch() {
+        return firstFetch.copy();
     }
 
     Optional<KeySet> present() {
@@ -130,7 +134,8 @@ final class IssuerKeys {
             CompletableFuture.completedFuture(null)
                     .thenCompose(now -> source.get())
                     .thenApply(IssuerKeys::parse)
-                    .whenComplete(this::end);
+                    .whenComplete(this::end)
+                    .whenComplete((keys, failure) -> firstFetch.complete(null));
         }
     }
 

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -57,6 +58,11 @@ public final class TokenCheck {
         this.roles = roles;
         this.keys = keys;
         this.clock = clock;
+    }
+
+    /** Completes when the issuer has first answered, or failed. */
+    public CompletableFuture<Void> firstFetch() {
+        return keys.firstFetch();
     }
 
     public Caller check(String token) throws AccessRefusedException {

@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.Counter;
@@ -57,6 +58,7 @@ public class ClientAccess implements DynamicFeature {
     private static final Logger LOG = Logger.getLogger(ClientAccess.class.getName());
 
     private static final String SCHEME = "Bearer";
+    private static final long FIRST_FETCH_MS = 5_000;
     private static final int MAX_LOGGED_CHARS = 200;
 
     @Inject
@@ -97,6 +99,11 @@ public class ClientAccess implements DynamicFeature {
                     () -> HttpClients.ofIssuer(config.access().tls(), threads.answers()),
                     threads,
                     Clock.SYSTEM);
+            // The ports are still closed. Without this wait, the first requests would get 503 from a node that is
+            // ready.
+            tokens.firstFetch()
+                    .completeOnTimeout(null, FIRST_FETCH_MS, TimeUnit.MILLISECONDS)
+                    .join();
         }
     }
 
