@@ -21,9 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.logging.Logger;
 
@@ -42,10 +39,13 @@ final class Election {
     private final long epoch;
     private final Voters voters;
     private final VoteTally tally;
-    private final Services services;
-    private final Consumer<String> waiting;
-    private final Consumer<ReplicationRefusedException> refused;
-    private final BiConsumer<Election, Result> ended;
+    private final Log log;
+    private final IdentityStore identity;
+    private final Replica replica;
+    private final Function<Member, Peer> peers;
+    private final Function<Member, CallSize> fetchSizes;
+    private final Leadership.Environment environment;
+    private final Listener listener;
 
     /** Members with a vote request under way. */
     private final Set<Member> requested = new HashSet<>();
@@ -56,22 +56,18 @@ final class Election {
     /** The last reason to wait. */
     private String waitsFor = "no member has answered";
 
-    /**
-     * The collaborators of an election.
-     *
-     * @param log only read here
-     * @param fetchSizes the size of a fetch, by source; kept across elections, because a slow link needs small fetches
-     *     each time
-     * @param maxFetchBytes the largest fetch, in bytes
-     */
-    record Services(
-            Log log,
-            IdentityStore identity,
-            Replica replica,
-            Function<Member, Peer> peers,
-            Leadership.Environment environment,
-            ConcurrentHashMap<Member, CallSize> fetchSizes,
-            int maxFetchBytes) {}
+    /** Receives the course of an election. Called without the election's monitor. */
+    interface Listener {
+
+        /** The election has to wait; called each time. */
+        void waiting(String why);
+
+        /** A member has refused its vote. */
+        void refused(ReplicationRefusedException refusal);
+
+        /** The election is won or lost. */
+        void ended(Election election, Result result);
+    }
 
     /** The end of an election that was not given up. */
     sealed interface Result {}
@@ -84,25 +80,30 @@ final class Election {
 
     /**
      * @param epoch for which this node has voted for itself
-     * @param waiting receives the reason each time that the election has to wait
-     * @param refused receives each refused vote
-     * @param ended receives the result; called, as the others, without a lock
+     * @param log only read here
+     * @param replica writes to the log
+     * @param fetchSizes the size of a fetch from a member
      */
     Election(
             long epoch,
             Voters voters,
-            Services services,
-            Consumer<String> waiting,
-            Consumer<ReplicationRefusedException> refused,
-            BiConsumer<Election, Result> ended) {
-        Identity own = services.identity().load();
+            Log log,
+            IdentityStore identity,
+            Replica replica,
+            Function<Member, Peer> peers,
+            Function<Member, CallSize> fetchSizes,
+            Leadership.Environment environment,
+            Listener listener) {
         this.epoch = epoch;
         this.voters = voters;
-        this.services = services;
-        this.waiting = waiting;
-        this.refused = refused;
-        this.ended = ended;
-        this.tally = new VoteTally(voters, own, services.replica().position(), epoch);
+        this.log = log;
+        this.identity = identity;
+        this.replica = replica;
+        this.peers = peers;
+        this.fetchSizes = fetchSizes;
+        this.environment = environment;
+        this.listener = listener;
+        this.tally = new VoteTally(voters, identity.load(), replica.position(), epoch);
     }
 
     long epoch() {
@@ -122,7 +123,7 @@ final class Election {
                 isNew = !isOver && !isDecided && requested.add(member);
             }
             if (isNew) {
-                services.environment().executor().execute(() -> requestVote(member));
+                environment.executor().execute(() -> requestVote(member));
             }
         }
         decide();
@@ -135,14 +136,14 @@ final class Election {
     }
 
     private void requestVote(Member member) {
-        Identity own = services.identity().load();
-        boolean isOfALog = own.isComplete() || services.log().end() > 0;
+        Identity own = identity.load();
+        boolean isOfALog = own.isComplete() || log.end() > 0;
         VoteRequest request = new VoteRequest(
                 new Vote(epoch, own.node()),
                 voters.self().url(),
                 isOfALog ? own.currentEpoch().map(Epoch::logId) : Optional.empty(),
                 Optional.of(voters.members()));
-        Failure.staged(() -> services.peers().apply(member).requestVote(request))
+        Failure.staged(() -> peers.apply(member).requestVote(request))
                 .whenComplete((position, failure) -> answered(member, position, failure));
     }
 
@@ -157,7 +158,7 @@ final class Election {
             LOG.log(FINE, cause, () -> "No vote from " + member);
             tally.refused(member, Failure.describe(cause));
             if (cause instanceof ReplicationRefusedException refusal) {
-                refused.accept(refusal);
+                listener.refused(refusal);
                 if (refusal.epoch() >= epoch) {
                     lose(member + " is in epoch " + refusal.epoch(), refusal.epoch());
                     return;
@@ -173,12 +174,12 @@ final class Election {
             if (isOver || isDecided) {
                 return;
             }
-            decision = tally.decide(services.environment().ids().get());
+            decision = tally.decide(environment.ids().get());
             isDecided = decision instanceof VoteTally.Win;
             waitsFor = decision instanceof VoteTally.Wait wait ? wait.why() : waitsFor;
         }
         if (decision instanceof VoteTally.Wait wait) {
-            waiting.accept(wait.why());
+            listener.waiting(wait.why());
         } else if (decision instanceof VoteTally.Win win) {
             run(() -> prepare(win));
         }
@@ -189,7 +190,7 @@ final class Election {
                 .ifPresent(why -> LOG.warning("This node's storage is an old copy: " + why
                         + ". Missing entries are copied from other members"));
         if (!decision.isComplete()) {
-            services.identity().update(Identity::incomplete);
+            identity.update(Identity::incomplete);
         }
         if (decision.source().isPresent()) {
             decision.position().currentEpoch().ifPresent(this::storeSourceLog);
@@ -205,7 +206,7 @@ final class Election {
      * because entries that it acknowledged in an earlier epoch are missing.
      */
     private void storeSourceLog(Epoch source) {
-        services.identity().update(before -> {
+        identity.update(before -> {
             boolean isKnown = before.currentEpoch()
                     .filter(own -> own.logId().equals(source.logId()) && own.number() >= source.number())
                     .isPresent();
@@ -216,20 +217,20 @@ final class Election {
     private void takeOver(VoteTally.Win decision, Member source) {
         LOG.info("Copying the log of " + source + ": it ends at offset "
                 + decision.position().end() + ", this node's log at "
-                + services.log().end());
+                + log.end());
         Progress progress = new Progress("entries", 0);
         new TakeOver(
                         epoch,
-                        services.log(),
-                        services.replica(),
-                        services.peers().apply(source)::records,
+                        log,
+                        replica,
+                        peers.apply(source)::records,
                         decision.position(),
-                        services.fetchSizes().computeIfAbsent(source, any -> new CallSize(services.maxFetchBytes())),
-                        services.environment().executor(),
+                        fetchSizes.apply(source),
+                        environment.executor(),
                         () -> !isOver(),
                         missing -> {
-                            if (progress.update(services.environment().clock().nowMs(), missing)) {
-                                waiting.accept("copying the log of " + source + ": " + progress.describe());
+                            if (progress.update(environment.clock().nowMs(), missing)) {
+                                listener.waiting("copying the log of " + source + ": " + progress.describe());
                             }
                         })
                 .run()
@@ -246,8 +247,8 @@ final class Election {
 
     private void win(VoteTally.Win decision) {
         if (!isOver()) {
-            services.replica().truncateIncompleteAppend(epoch);
-            ended.accept(this, new Won(decision));
+            replica.truncateIncompleteAppend(epoch);
+            listener.ended(this, new Won(decision));
         }
     }
 
@@ -262,7 +263,7 @@ final class Election {
 
     private void lose(String why, long higherEpoch) {
         if (giveUp()) {
-            ended.accept(this, new Lost(why, higherEpoch));
+            listener.ended(this, new Lost(why, higherEpoch));
         }
     }
 

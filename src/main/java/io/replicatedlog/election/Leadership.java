@@ -1,26 +1,45 @@
 package io.replicatedlog.election;
 
+import static java.util.logging.Level.FINE;
+
+import io.replicatedlog.election.ElectionRules.ContinueElection;
+import io.replicatedlog.election.ElectionRules.RefuseElection;
+import io.replicatedlog.election.ElectionRules.ReportLostPreVote;
+import io.replicatedlog.election.ElectionRules.RequestPreVotes;
+import io.replicatedlog.election.ElectionRules.StartElection;
+import io.replicatedlog.election.ElectionRules.StartPreVote;
+import io.replicatedlog.election.ElectionRules.Step;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
+import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.runtime.RetryPause;
 import io.replicatedlog.runtime.Scheduler;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.StorageChange;
+import java.net.URI;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -28,29 +47,39 @@ import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
 
 /**
- * The role of this node (SECONDARY, CANDIDATE or PRIMARY), and the entry point for the events that change it. A node
- * without a heartbeat for the election time-out starts a pre-vote ({@link PreVote}), then an election
- * ({@link Election}), and becomes the primary. A higher epoch, from any source, ends all of these.
+ * The role of this node (SECONDARY, CANDIDATE or PRIMARY), and the entry point for the events that change it. Runs the
+ * {@link ElectionRules} with a timer, the storage and the other nodes: the rules decide, and this class acts.
  *
- * <p>Thread-safe. The stored identity decides between this node and others: it changes first, and the thread that
- * changed it stops the activities of lower epochs.
+ * <p>Thread-safe, and has no lock. The stored identity decides between this node and others: it changes first, and the
+ * thread that changed it stops the activities of lower epochs. The {@link PrimaryLog} has this node's epoch as the
+ * primary; the thread that ends the epoch there does the rest. The events of a {@link Replica.Listener} arrive under
+ * the replica's monitor.
  */
 public final class Leadership implements Replica.Listener {
 
     private static final Logger LOG = Logger.getLogger(Leadership.class.getName());
 
+    private static final long WARNING_GRACE_MS = 60_000;
+    private static final long MAX_WARNING_PAUSE_MS = 5 * 60_000;
+
     private final Settings settings;
     private final Parts parts;
-    private final ElectionState state;
-    private final MembershipView members;
+    private final Environment environment;
+    private final ElectionRules rules;
     private final Membership membership;
-    private final PrimaryView view;
-    private final PrimaryRole primaryRole;
     private final RecoveryReport report;
-    private final PreVoteResponder preVotes;
-    private final ElectionLoop elections;
     private final LeadershipTransfer transfer;
     private final Reachability reachability;
+    private final LeadershipHistory history = new LeadershipHistory();
+
+    /** The size of a fetch, by source. Kept across elections, because a slow link needs small fetches each time. */
+    private final Map<Member, CallSize> fetchSizes = new ConcurrentHashMap<>();
+
+    /** A node that refuses entries loses its primary with each long backoff of that primary. */
+    private final RetryPause lostPrimaryWarnings;
+
+    /** Entries that may have been lost when this node last became the primary; empty if there are none. */
+    private volatile Optional<String> risk = Optional.empty();
 
     /** The current role of a node. */
     public enum Role {
@@ -119,148 +148,140 @@ public final class Leadership implements Replica.Listener {
     public Leadership(Settings settings, Parts parts, Environment environment) {
         this.settings = settings;
         this.parts = parts;
-        state = new ElectionState(settings.timeoutMs(), environment.clock(), environment.random());
-        members = new MembershipView(
-                settings.self(), settings.configured(), parts.identity(), parts.readOnlyMode(), environment.clock());
-        membership = new Membership(
-                settings.self(),
-                parts,
-                this::introduction,
-                members::recordChanges,
-                environment,
-                2 * settings.timeoutMs());
-        view = new PrimaryView(settings.self(), parts, environment.clock(), state);
+        this.environment = environment;
+        membership =
+                new Membership(settings.self(), settings.configured(), parts, environment, 2 * settings.timeoutMs());
+        rules = new ElectionRules(
+                settings, membership::members, parts.permission()::answers, environment.clock(), environment.random());
         report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
-        primaryRole = new PrimaryRole(parts, environment.executor(), state, view);
-        preVotes = new PreVoteResponder(parts.identity(), parts.replica(), view::hasPrimary, settings.isAutomatic());
-        elections = new ElectionLoop(settings, parts, environment, state, members, view, primaryRole, report);
-        transfer = new LeadershipTransfer(parts, environment, view, 2 * settings.timeoutMs());
+        transfer = new LeadershipTransfer(parts, environment, this::primary, 2 * settings.timeoutMs());
         reachability = new Reachability(this, settings, parts, environment);
+        lostPrimaryWarnings = new RetryPause(environment.clock(), WARNING_GRACE_MS, MAX_WARNING_PAUSE_MS);
     }
 
-    /**
-     * Starts the election timer; called once. A node that is configured to create the log, or is the only member,
-     * starts a pre-vote at once. Any other node waits longer than usual: a primary needs time to notice that the node
-     * is back.
-     */
+    /** Starts the election timer; called once. */
     public void start() {
-        members.followOwnAddress();
-        state.restartTimer(settings.createsLog() ? 0 : settings.timeoutMs() + state.drawMs());
-        members.showSecondary("no heartbeat from a primary yet");
-        members.logExclusion();
-        elections.start();
+        membership.followOwnAddress();
+        rules.processStarted();
+        membership.showSecondary("no heartbeat from a primary yet");
+        membership.logExclusion();
+        environment.scheduler().every(rules.tickMs(), this::tick);
+        tick(); // a single node becomes the primary before its first request
     }
 
     /** Starts no election from now on, because this process stops. */
     public void stop() {
-        elections.stop();
+        rules.stop();
     }
 
-    public Role role() {
-        if (parts.primaryLog().currentEpoch().isPresent()) {
-            return Role.PRIMARY;
+    // --- the timer
+
+    private void tick() {
+        try {
+            Optional<String> unhealthy = parts.livenessFailure().get();
+            if (parts.primaryLog().currentEpoch().isPresent()) {
+                tickAsPrimary(unhealthy);
+            } else {
+                tickAsSecondary(unhealthy);
+            }
+        } catch (RuntimeException e) {
+            LOG.log(FINE, "Tick failed; the next one tries again", e);
         }
-        return state.isCandidate() ? Role.CANDIDATE : Role.SECONDARY;
     }
 
-    /** The current primary: this node, or the sender of recent heartbeats; empty if there is none. */
-    public Optional<Member> primary() {
-        return view.primary();
+    private void tickAsPrimary(Optional<String> unhealthy) {
+        rules.leads();
+        recordPrimary(); // the testing API creates a new log and epoch without an event
+        membership.recordChanges();
+        if (rules.mustStepDown(unhealthy.isEmpty())) {
+            String why = unhealthy.orElseThrow();
+            LOG.warning("No longer primary: this node is unhealthy: " + why
+                    + ". Waiting appends are answered with outcome-unknown");
+            resign("The primary is unhealthy (" + why + ") and has stepped down", why);
+        } else {
+            parts.replication().wake(); // sends the heartbeats
+        }
     }
 
-    /** Returns whether this node receives heartbeats from a primary, or is a primary with a quorum. */
-    public boolean hasPrimary() {
-        return view.hasPrimary();
+    private void tickAsSecondary(Optional<String> unhealthy) {
+        probePrimary();
+        logLostPrimary();
+        recordPrimary();
+        membership.recordChanges();
+        run(rules.next(unhealthy.isEmpty()));
     }
 
-    /**
-     * Entries that may have been lost when this node last became the primary; empty if every entry that a majority had
-     * acknowledged is there.
-     */
-    public Optional<String> risk() {
-        return primaryRole.risk();
+    /** Carries out a decision of the rules. */
+    private void run(Step step) {
+        if (step instanceof StartPreVote start) {
+            run(rules.startPreVote(newPreVote(start.voters())));
+        } else if (step instanceof RequestPreVotes request) {
+            requestPreVotes(request.preVote());
+        } else if (step instanceof ReportLostPreVote lost) {
+            report.waiting("no primary; " + lost.preVote().describe());
+        } else if (step instanceof StartElection start) {
+            becomeCandidate(start.voters());
+        } else if (step instanceof ContinueElection running) {
+            continueElection(running);
+        } else if (step instanceof RefuseElection refuse) {
+            throw ElectionRules.refusal(
+                    Reason.FENCED,
+                    refuse.why(),
+                    parts.identity().load(),
+                    parts.replica().position());
+        }
     }
 
-    /** The changes of the primary. */
-    public LeadershipHistory history() {
-        return view.history();
-    }
-
-    /** The changes of the members. */
-    public MemberChanges memberChanges() {
-        return members.changes();
-    }
-
-    /** Changes the members; works only on the primary. */
-    public Membership membership() {
-        return membership;
-    }
-
-    /** Detects a primary that cannot be called. The node starts it. */
-    public Reachability reachability() {
-        return reachability;
-    }
-
-    /** A pre-vote request of this node, which changes nothing on the node that receives it. */
-    PreVoteRequest introduction() {
-        return members.preVoteRequest(parts.replica().position());
-    }
-
-    /** As {@link ElectionLoop#askMembers}. */
-    void askMembers() {
-        elections.askMembers();
-    }
-
-    /** Returns whether this node is among the members of an existing log. */
-    boolean isMember() {
-        return members.members()
-                .filter(known -> known.isNewerThan(Members.NONE) && known.contains(settings.self()))
-                .isPresent();
-    }
-
-    /** As {@link ElectionState#withoutSignOfPrimaryMs}. */
-    long withoutSignOfPrimaryMs() {
-        return state.withoutSignOfPrimaryMs();
-    }
-
-    // --- events from other nodes
-
-    @Override
-    public void voted(long epoch) {
-        state.votedForAnother();
-        primaryRole.stepDownBelow(epoch, "This node voted for another one in epoch " + epoch);
-        view.recordChange();
-        state.restartTimer();
-    }
-
-    @Override
-    public void emptied() {
-        state.votedForAnother();
-        primaryRole.stepDownBelow(Long.MAX_VALUE, "The log of this node was replaced");
-        view.recordChange();
-        state.restartTimer();
-    }
+    // --- as a secondary
 
     @Override
     public void follows(Batch batch) {
         if (batch.members().isPresent()) {
-            members.recordChanges();
+            membership.recordChanges();
         }
         Epoch currentEpoch = batch.currentEpoch();
-        if (state.heartbeat(currentEpoch)) {
+        if (rules.heartbeat(currentEpoch)) {
             return;
         }
-        primaryRole.stepDownBelow(currentEpoch.number(), "Another primary has started " + currentEpoch);
+        stepDownBelow(currentEpoch.number(), "Another primary has started " + currentEpoch);
         parts.permission().use();
-        boolean wasCandidate = state.follow(currentEpoch);
+        boolean wasCandidate = rules.follow(currentEpoch);
         report.reset();
         if (wasCandidate) {
             LOG.fine(() -> "Election cancelled: " + batch.primary() + " is the primary");
         }
-        members.compareWithConfiguration();
-        state.restartTimer();
-        members.showSecondary("this node is a secondary of " + batch.primary());
-        view.recordChange();
+        membership.compareWithConfiguration();
+        rules.restartTimer();
+        membership.showSecondary("this node is a secondary of " + batch.primary());
+        recordPrimary();
+    }
+
+    /** Calls the primary if the rules suspect that it has ended. Any thread may call this at any time. */
+    private void probePrimary() {
+        Optional<URI> url = parts.identity().load().primary();
+        Optional<Epoch> suspected = url.isPresent() ? rules.startProbe() : Optional.empty();
+        suspected.ifPresent(currentEpoch -> {
+            Peer primary = parts.peers().apply(new Member(url.get()));
+            environment
+                    .executor()
+                    .execute(() -> Failure.staged(() -> primary.requestPreVote(membership.introduction()))
+                            .whenComplete((position, failure) -> probeEnded(currentEpoch, failure)));
+        });
+    }
+
+    private void probeEnded(Epoch probed, Throwable failure) {
+        rules.probeEnded(probed, failure != null && Failure.isRefusedConnection(failure))
+                .ifPresent(waitMs -> environment.scheduler().after(waitMs, this::tick));
+    }
+
+    private void logLostPrimary() {
+        OptionalLong silentMs = rules.detectLostPrimary();
+        // The primary sends nothing to a removed node.
+        if (silentMs.isPresent() && membership.exclusion().isEmpty() && lostPrimaryWarnings.tryAttempt()) {
+            LOG.warning("No primary: last heartbeat from "
+                    + parts.identity().load().primary().map(URI::toString).orElse("the primary") + " "
+                    + silentMs.getAsLong() + " ms ago");
+        }
     }
 
     /**
@@ -270,28 +291,228 @@ public final class Leadership implements Replica.Listener {
      * @throws ReplicationRefusedException if this node would not vote for the candidate
      */
     public LogPosition answerPreVote(PreVoteRequest request) {
-        return preVotes.answer(request);
+        Identity own = parts.identity().load();
+        LogPosition position = parts.replica().position();
+        Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
+        rules.checkPreVote(request, own, position, requireCandidate, hasPrimary());
+        return position;
     }
 
-    // --- events of this node
+    @Override
+    public void voted(long epoch) {
+        rules.votedForAnother();
+        stepDownBelow(epoch, "This node voted for another one in epoch " + epoch);
+        recordPrimary();
+        rules.restartTimer();
+    }
+
+    @Override
+    public void emptied() {
+        rules.votedForAnother();
+        stepDownBelow(Long.MAX_VALUE, "The log of this node was replaced");
+        recordPrimary();
+        rules.restartTimer();
+    }
+
+    // --- the pre-vote
+
+    private PreVote newPreVote(Voters voters) {
+        LogPosition own = parts.replica().position();
+        return new PreVote(voters, own, membership.preVoteRequest(own));
+    }
+
+    private void requestPreVotes(PreVote preVote) {
+        Runnable count = () -> run(rules.countPreVotes(preVote, false));
+        preVote.requestVotes(parts.peers(), environment.executor(), this::learnFrom, count);
+        count.run(); // a single member gets no answer
+    }
+
+    /**
+     * Asks the other members for pre-votes, only to learn from their refusals: that there is a primary, or that this node
+     * was removed. For a node that starts no elections.
+     */
+    void askMembers() {
+        rules.voters()
+                .map(this::newPreVote)
+                .ifPresent(preVote ->
+                        preVote.requestVotes(parts.peers(), environment.executor(), this::learnFrom, () -> {}));
+    }
+
+    /** A member has refused a pre-vote or a vote. */
+    private void learnFrom(ReplicationRefusedException refusal) {
+        if (refusal.reason() == Reason.LED) {
+            rules.primaryReported();
+        }
+        if (membership.learns(refusal)) {
+            rules.newerMembersReported();
+            membership.exclusion().ifPresent(membership::showSecondary);
+        }
+    }
+
+    // --- as a candidate
+
+    /**
+     * Votes for this node as for any other: its own lower epoch ends first, and no batch of a lower epoch is
+     * acknowledged from then on. Otherwise, entries could be acknowledged that are missing in the log of the new epoch.
+     */
+    private void becomeCandidate(Voters voters) {
+        long epoch = parts.replica().voteForItself(storedEpoch -> {
+            long next = rules.nextEpoch(
+                    storedEpoch, parts.log().epochBefore(parts.log().end()));
+            stepDownBelow(next, "This node starts an election in epoch " + next);
+            return next;
+        });
+        Election election = newElection(epoch, voters);
+        rules.electionStarted(election);
+        parts.readOnlyMode().enter(Cause.RECOVERY, "no primary: this node started an election in epoch " + epoch);
+        recordPrimary();
+        election.requestVotes();
+    }
+
+    private Election newElection(long epoch, Voters voters) {
+        return new Election(
+                epoch,
+                voters,
+                parts.log(),
+                parts.identity(),
+                parts.replica(),
+                parts.peers(),
+                source -> fetchSizes.computeIfAbsent(source, any -> new CallSize(settings.maxFetchBytes())),
+                environment,
+                new Election.Listener() {
+                    @Override
+                    public void waiting(String why) {
+                        report.waiting(why);
+                    }
+
+                    @Override
+                    public void refused(ReplicationRefusedException refusal) {
+                        learnFrom(refusal);
+                    }
+
+                    @Override
+                    public void ended(Election election, Election.Result result) {
+                        electionEnded(election, result);
+                    }
+                });
+    }
+
+    private void continueElection(ContinueElection step) {
+        Election election = step.election();
+        election.requestVotes();
+        if (step.isLate()) {
+            election.late();
+        }
+        if (rules.isHopeless(step) && election.giveUp()) {
+            electionLost(election, election.waitsFor());
+        }
+    }
+
+    private void electionEnded(Election election, Election.Result result) {
+        if (result instanceof Election.Won won) {
+            parts.permission().use();
+            startEpoch(election, won.decision());
+            report.reset();
+        } else if (result instanceof Election.Lost lost) {
+            rules.learn(lost.higherEpoch());
+            electionLost(election, lost.why());
+        }
+    }
+
+    private void electionLost(Election election, String why) {
+        rules.electionLost(election);
+        parts.listener().electionEnded(false);
+        report.waiting("election in epoch " + election.epoch() + " lost: " + why);
+    }
+
+    // --- as the primary
+
+    /** Starts the epoch of a won election. Appends are accepted once enough secondaries follow it. */
+    private void startEpoch(Election won, VoteTally.Win decision) {
+        Epoch currentEpoch = decision.electionResult().currentEpoch();
+        int needed = decision.electionResult().followersNeeded();
+        risk = decision.risk();
+        risk.ifPresent(why -> LOG.warning("Entries may be lost: " + why));
+        LOG.info(
+                "Election won: " + currentEpoch + ", from offset " + parts.log().end() + ", votes from "
+                        + won.grantedBy() + "; waiting for " + needed + " secondaries to follow");
+        parts.readOnlyMode()
+                .enter(
+                        Cause.RECOVERY,
+                        "recovering: waiting for " + needed + " secondaries to follow epoch " + currentEpoch.number());
+        parts.replica().exclusively(() -> parts.replication().start(decision.electionResult()));
+        parts.listener().electionEnded(true);
+        boolean isWanted = rules.electionWon(won);
+        if (!isWanted) {
+            parts.primaryLog().stepDown(currentEpoch, "The epoch ended before it was established");
+            steppedDown("its epoch ended before it was established");
+        }
+    }
 
     /** Enough secondaries follow this node's epoch. */
     public void onEstablished(Epoch currentEpoch) {
-        primaryRole.established(currentEpoch);
+        OptionalLong gapMs = rules.withoutPrimaryMs();
+        history.establishedAfter(gapMs);
+        recordPrimary();
+        LOG.info(() -> "Primary established: " + currentEpoch + ", end offset "
+                + parts.log().end()
+                + (gapMs.isPresent()
+                        ? ", " + gapMs.getAsLong() + " ms after the last heartbeat of another primary"
+                        : "")
+                + "; "
+                + parts.readOnlyMode()
+                        .reason()
+                        .map(why -> "still read-only: " + why)
+                        .orElse("accepting appends"));
     }
 
-    /** A higher epoch has ended this node's epoch as the primary. */
+    /** A higher epoch has ended this node's epoch as the primary; the waiting appends are answered. */
     public void onFenced(Epoch over, ReplicationRefusedException by) {
-        primaryRole.fenced(over, by);
+        LOG.warning("No longer primary: " + over + " has ended (" + by.getMessage()
+                + "). Waiting appends were answered with outcome-unknown");
+        rules.learn(by.epoch());
+        steppedDown("another node is in epoch " + by.epoch());
+        rules.restartTimer();
     }
 
+    /** A node without its storage can be neither a candidate nor the primary. */
     public void onStorageChange(StorageChange change) {
         if (change.failed()) {
-            state.giveUp();
-            primaryRole.resign("The storage of the primary failed while this append waited", "its storage has failed");
+            rules.giveUp();
+            resign("The storage of the primary failed while this append waited", "its storage has failed");
         } else {
-            state.restartTimer(settings.createsLog() ? 0 : state.drawMs());
+            rules.storageRecovered();
         }
+    }
+
+    /** Ends this node's epoch as the primary, and its election, if they are lower than this epoch. */
+    private void stepDownBelow(long epoch, String why) {
+        Optional<Runnable> answers = parts.primaryLog().stepDownBelow(epoch, why);
+        rules.learnAndGiveUpBelow(epoch);
+        answers.ifPresent(answer -> {
+            LOG.warning("No longer primary: " + why + ". Waiting appends are answered with outcome-unknown");
+            environment.executor().execute(answer);
+            steppedDown(why);
+        });
+    }
+
+    /**
+     * Steps down, although no higher epoch is known.
+     *
+     * @param toWaiters the reason for clients whose appends wait
+     */
+    private void resign(String toWaiters, String why) {
+        parts.primaryLog().stepDownBelow(Long.MAX_VALUE, toWaiters).ifPresent(answer -> {
+            environment.executor().execute(answer);
+            steppedDown(why);
+        });
+    }
+
+    private void steppedDown(String why) {
+        rules.steppedDown();
+        recordPrimary();
+        parts.readOnlyMode().enter(Cause.RECOVERY, "this node is no longer the primary: " + why);
+        parts.replication().ended();
     }
 
     // --- transfer of leadership
@@ -303,7 +524,8 @@ public final class Leadership implements Replica.Listener {
      * @throws ReplicationRefusedException if this node does not follow that epoch, is unhealthy, or is not a member
      */
     public void startElection(Optional<Epoch> over) {
-        elections.startElectionAtOnce(over);
+        run(rules.electionRequested(
+                over, parts.identity().load(), parts.livenessFailure().get().isEmpty()));
     }
 
     /**
@@ -312,7 +534,7 @@ public final class Leadership implements Replica.Listener {
      * @return whether this node is the primary now
      */
     public CompletionStage<Boolean> becomePrimary() {
-        elections.startElectionAtOnce(Optional.empty());
+        startElection(Optional.empty());
         return transfer.awaitLeadership(settings.self());
     }
 
@@ -337,6 +559,79 @@ public final class Leadership implements Replica.Listener {
      */
     public CompletionStage<Boolean> transferLeadershipOnStop() {
         return transfer.transferLeadershipOnStop(
-                () -> primaryRole.resign("The node stopped while this append waited", "it is stopping"));
+                () -> resign("The node stopped while this append waited", "it is stopping"));
+    }
+
+    // --- the role and the primary, as this node knows them
+
+    public Role role() {
+        if (parts.primaryLog().currentEpoch().isPresent()) {
+            return Role.PRIMARY;
+        }
+        return rules.isCandidate() ? Role.CANDIDATE : Role.SECONDARY;
+    }
+
+    /** The current primary: this node, or the sender of recent heartbeats; empty if there is none. */
+    public Optional<Member> primary() {
+        return parts.primaryLog().currentEpoch().isPresent() ? Optional.of(settings.self()) : sender();
+    }
+
+    private Optional<Member> sender() {
+        return rules.receivesHeartbeats() ? parts.identity().load().primary().map(Member::new) : Optional.empty();
+    }
+
+    /** Returns whether this node receives heartbeats from a primary, or is a primary with a quorum. */
+    public boolean hasPrimary() {
+        return parts.primaryLog().isEstablished()
+                ? !parts.readOnlyMode().isFor(Cause.QUORUM)
+                : rules.receivesHeartbeats();
+    }
+
+    /** The time for which neither a heartbeat nor an answer has shown a primary to this process. */
+    long withoutSignOfPrimaryMs() {
+        return rules.withoutSignOfPrimaryMs();
+    }
+
+    /** Records and reports a change of the primary. Called after each event that may have changed the primary. */
+    private void recordPrimary() {
+        if (history.observe(this::primaryNow)) {
+            parts.listener().primaryChanged();
+        }
+    }
+
+    private LeadershipHistory.Change primaryNow() {
+        Identity own = parts.identity().load();
+        Optional<Member> primary = parts.primaryLog().isEstablished() ? Optional.of(settings.self()) : sender();
+        long epoch =
+                primary.flatMap(any -> own.currentEpoch()).map(Epoch::number).orElse(own.epoch());
+        return new LeadershipHistory.Change(environment.clock().wallClockMs(), epoch, primary);
+    }
+
+    /**
+     * Entries that may have been lost when this node last became the primary; empty if every entry that a majority had
+     * acknowledged is there.
+     */
+    public Optional<String> risk() {
+        return risk;
+    }
+
+    /** The changes of the primary. */
+    public LeadershipHistory history() {
+        return history;
+    }
+
+    /** The changes of the members until now. */
+    public MemberChanges memberChanges() {
+        return membership.changes();
+    }
+
+    /** The members; only the primary can change them. */
+    public Membership membership() {
+        return membership;
+    }
+
+    /** Detects a primary that cannot be called. The node starts it. */
+    public Reachability reachability() {
+        return reachability;
     }
 }

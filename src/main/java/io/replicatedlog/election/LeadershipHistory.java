@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
  * The last {@value #MAX_CHANGES} changes of the primary that this node has seen since its process started. Thread-safe:
@@ -28,6 +29,17 @@ public final class LeadershipHistory {
      * @param primary the new primary; empty if there was none from then on
      */
     public record Change(long atMs, long epoch, Optional<Member> primary) {}
+
+    /**
+     * Adds the present primary if it is a change. The primary is read under the monitor: otherwise a slow thread could
+     * add an older state after a newer one.
+     *
+     * @param now must not wait
+     * @return whether the primary has changed
+     */
+    synchronized boolean observe(Supplier<Change> now) {
+        return add(now.get());
+    }
 
     /** @return whether the primary has changed */
     synchronized boolean add(Change change) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
@@ -25,18 +26,29 @@ final class LeadershipTransfer {
 
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
-    private final PrimaryView view;
+    private final Supplier<Optional<Member>> primary;
     private final long timeoutMs;
 
-    /** @param timeoutMs the time-out of a transfer, in milliseconds */
-    LeadershipTransfer(Leadership.Parts parts, Leadership.Environment environment, PrimaryView view, long timeoutMs) {
+    /**
+     * @param primary the current primary, if this node knows one
+     * @param timeoutMs the time-out of a transfer, in milliseconds
+     */
+    LeadershipTransfer(
+            Leadership.Parts parts,
+            Leadership.Environment environment,
+            Supplier<Optional<Member>> primary,
+            long timeoutMs) {
         this.parts = parts;
         this.environment = environment;
-        this.view = view;
+        this.primary = primary;
         this.timeoutMs = timeoutMs;
     }
 
-    /** As {@link Leadership#transferLeadership}. */
+    /**
+     * Transfers leadership to a healthy follower. Any other member is refused before appends are interrupted.
+     *
+     * @return whether that member is the primary before the time-out
+     */
     CompletionStage<Boolean> transferLeadership(Member to) {
         if (!parts.primaryLog().isEstablished() || !parts.replication().isHealthyFollower(to)) {
             throw new IllegalStateException(
@@ -70,7 +82,7 @@ final class LeadershipTransfer {
     }
 
     private boolean isPrimary(Member member) {
-        return view.primary().equals(Optional.of(member));
+        return primary.get().equals(Optional.of(member));
     }
 
     /** One transfer. Guarded by its own monitor; the steps run one after the other. */

@@ -3,7 +3,6 @@ package io.replicatedlog.election;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,18 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The last {@value #MAX_CHANGES} changes of members that this node has seen since its process started. Thread-safe:
- * guarded by its own monitor.
+ * The last {@value #MAX_CHANGES} changes of members that this node has seen since its process started. Immutable.
+ *
+ * @param changes the newest first
  */
-public final class MemberChanges {
+public record MemberChanges(List<Change> changes) {
+
+    static final MemberChanges NONE = new MemberChanges(List.of());
 
     private static final int MAX_CHANGES = 20;
-
-    /** The newest first. */
-    private final Deque<Change> changes = new ArrayDeque<>();
-
-    /** {@code null} before the members are known. */
-    private Members last;
 
     /** The membership of a node. */
     public enum Standing {
@@ -48,32 +44,26 @@ public final class MemberChanges {
      */
     public record Change(long atMs, Member node, Standing standing) {}
 
-    /**
-     * Records the current members.
-     *
-     * @return the changes; empty for the first list
-     */
-    synchronized List<Change> add(Members now, long atMs) {
-        List<Change> found = new ArrayList<>();
-        if (last != null && !last.version().equals(now.version())) {
-            Set<Member> known = new LinkedHashSet<>(now.list());
-            known.addAll(now.learners().keySet());
-            known.addAll(last.list());
-            known.addAll(last.learners().keySet());
-            for (Member node : known) {
-                if (standing(last, node) != standing(now, node)) {
-                    found.add(new Change(atMs, node, standing(now, node)));
-                }
-            }
+    /** The changes that lead from one list to another. */
+    static List<Change> between(Members before, Members now, long atMs) {
+        if (before.version().equals(now.version())) {
+            return List.of();
         }
-        last = now;
-        for (Change change : found) {
-            changes.addFirst(change);
-            if (changes.size() > MAX_CHANGES) {
-                changes.removeLast();
-            }
-        }
-        return found;
+        Set<Member> known = new LinkedHashSet<>(now.list());
+        known.addAll(now.learners().keySet());
+        known.addAll(before.list());
+        known.addAll(before.learners().keySet());
+        return known.stream()
+                .filter(node -> standing(before, node) != standing(now, node))
+                .map(node -> new Change(atMs, node, standing(now, node)))
+                .toList();
+    }
+
+    /** Adds newer changes, and forgets the oldest ones beyond the limit. */
+    MemberChanges with(List<Change> newer) {
+        Deque<Change> all = new ArrayDeque<>(changes);
+        newer.forEach(all::addFirst);
+        return new MemberChanges(all.stream().limit(MAX_CHANGES).toList());
     }
 
     /** The membership of a node in a list. */
@@ -84,13 +74,8 @@ public final class MemberChanges {
         return members.isLearner(node) ? Standing.LEARNER : Standing.REMOVED;
     }
 
-    /** The newest first. */
-    public synchronized List<Change> changes() {
-        return List.copyOf(changes);
-    }
-
     /** The last remembered change of a node; empty if there is none. */
-    public synchronized Optional<Change> last(Member node) {
+    public Optional<Change> last(Member node) {
         return changes.stream().filter(change -> change.node().equals(node)).findFirst();
     }
 }

@@ -46,7 +46,7 @@ public final class MemberReadiness {
         if (storageFailure.get().isPresent()) {
             return Optional.of("The storage of this node has failed");
         }
-        if (!leadership.isMember()) {
+        if (!leadership.membership().isMember()) {
             return Optional.of("This node is not a member of a log");
         }
         if (!identity.load().isComplete()) {

@@ -1,8 +1,11 @@
 package io.replicatedlog.election;
 
+import static java.util.stream.Collectors.toSet;
+
 import io.replicatedlog.election.MemberChanges.Standing;
 import io.replicatedlog.primary.MembersInDoubtException;
 import io.replicatedlog.primary.MembersUnchangedException;
+import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.Member;
@@ -10,20 +13,25 @@ import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.storage.Identity;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
+import java.util.stream.Stream;
 
 /**
- * Adds and removes members on the primary, for an operator. A new node starts as a learner, and becomes a member
- * automatically once it holds the log.
+ * The members as this node knows them, and their changes. The newest list counts: the stored one, or one that another
+ * node sent with a refusal. On the primary, an operator adds and removes members here. A new node starts as a learner,
+ * and becomes a member automatically once it holds the log.
  *
- * <p>Thread-safe; stateless: the state is in the {@link io.replicatedlog.primary.PrimaryLog}.
+ * <p>Thread-safe: its own monitor guards every change of a field. {@link #members} takes no lock. The state of an
+ * operator's change is in the {@link io.replicatedlog.primary.PrimaryLog}, which is called without the monitor.
  */
 public final class Membership {
 
@@ -32,11 +40,21 @@ public final class Membership {
     private static final long STEP_MS = 10;
 
     private final Member self;
+    private final Optional<Members> configured;
     private final Leadership.Parts parts;
-    private final Supplier<PreVoteRequest> introduction;
-    private final Runnable changed;
     private final Leadership.Environment environment;
     private final long timeoutMs;
+
+    /** A list that another node has reported, and that was newer than the stored one; empty if there is none. */
+    private volatile Optional<Members> reported = Optional.empty();
+
+    /** The stored list up to which {@link #changes} is complete; {@code null} before the members are known. */
+    private Members recorded;
+
+    private volatile MemberChanges changes = MemberChanges.NONE;
+
+    /** Set once the difference between stored and configured members has been logged. */
+    private boolean hasWarned;
 
     /**
      * The result of a change.
@@ -47,24 +65,169 @@ public final class Membership {
     public record Outcome(Member node, Standing standing, boolean isDone) {}
 
     /**
-     * @param introduction the pre-vote request that shows whether a node can be added
-     * @param changed run after each change, before its answer
+     * @param configured the configured members; empty if there are none
      * @param timeoutMs the time-out of a change, including the wait for an earlier one, in milliseconds
      */
     Membership(
             Member self,
+            Optional<Members> configured,
             Leadership.Parts parts,
-            Supplier<PreVoteRequest> introduction,
-            Runnable changed,
             Leadership.Environment environment,
             long timeoutMs) {
         this.self = self;
+        this.configured = configured;
         this.parts = parts;
-        this.introduction = introduction;
-        this.changed = changed;
         this.environment = environment;
         this.timeoutMs = timeoutMs;
     }
+
+    // --- on every node: the known members
+
+    /** The newest known list; without one, the configured members. */
+    Optional<Members> members() {
+        return parts.identity().load().newest(reported).or(() -> configured);
+    }
+
+    /** Returns whether this node is among the members of an existing log. */
+    boolean isMember() {
+        return members()
+                .filter(known -> known.isNewerThan(Members.NONE) && known.contains(self))
+                .isPresent();
+    }
+
+    /** The reason why this node is not a member or learner; empty if it is one, or if that is unknown. */
+    Optional<String> exclusion() {
+        return members()
+                .filter(members -> members.isNewerThan(Members.NONE))
+                .filter(members -> !members.contains(self) && !members.isLearner(self))
+                .map(members -> "this node, " + self + ", is not among the members of the log: " + members.list()
+                        + ". Add it, stop it, or correct its replicatedlog.advertised-url, by which the others know it."
+                        + " Reads return the entries that it has");
+    }
+
+    /**
+     * Stores this node's URL as that of the only member, if it has changed. A node that is configured with other nodes
+     * keeps the list: it may have been given a copy of the member's directory.
+     *
+     * @throws io.replicatedlog.log.StorageException if the list cannot be stored
+     */
+    void followOwnAddress() {
+        Identity own = parts.identity().load();
+        boolean isAlone = configured.map(Members::list).equals(Optional.of(List.of(self)));
+        if (isAlone && own.isSoleMember() && exclusion().isPresent()) {
+            Members before = own.members().orElseThrow();
+            parts.identity().update(known -> known.changed(before.movedTo(self, known.node())));
+            LOG.info("The only member has moved from " + before.list().get(0) + " to " + self);
+        }
+    }
+
+    void logExclusion() {
+        exclusion().ifPresent(why -> LOG.warning("Read-only: " + why));
+    }
+
+    /** The changes of the members until now. */
+    MemberChanges changes() {
+        return changes;
+    }
+
+    /** The request for a pre-vote for this node, whose log has this position. */
+    PreVoteRequest preVoteRequest(LogPosition own) {
+        return new PreVoteRequest(
+                own.node(), self.url(), own.currentEpoch().map(Epoch::logId), own.matched(), own.end(), members());
+    }
+
+    /** A pre-vote request of this node, for a call that must change nothing on the node that receives it. */
+    PreVoteRequest introduction() {
+        return preVoteRequest(parts.replica().position());
+    }
+
+    /**
+     * Shows to clients and operators that this node is a secondary.
+     *
+     * @param why replaced if this node is neither a member nor a learner
+     */
+    void showSecondary(String why) {
+        parts.readOnlyMode().enter(Cause.RECOVERY, exclusion().orElse(why));
+    }
+
+    /** Records the stored list. Called whenever it may have changed. */
+    void recordChanges() {
+        Optional<Members> stored = parts.identity().load().members();
+        boolean hasChanged = false;
+        if (stored.isPresent()) {
+            for (MemberChanges.Change change : addChanges(stored.get())) {
+                if (change.node().equals(self)) {
+                    hasChanged = true;
+                    LOG.info("Membership of this node: " + change.standing() + "; members: "
+                            + stored.get().list());
+                }
+            }
+        }
+        if (hasChanged) {
+            showSecondary("this node is a secondary");
+        }
+    }
+
+    /** @return the changes since the last call; empty for the first list */
+    private synchronized List<MemberChanges.Change> addChanges(Members now) {
+        List<MemberChanges.Change> found = recorded == null
+                ? List.of()
+                : MemberChanges.between(recorded, now, environment.clock().wallClockMs());
+        recorded = now;
+        if (!found.isEmpty()) {
+            changes = changes.with(found);
+        }
+        return found;
+    }
+
+    /**
+     * Learns the members from the refusal of another node.
+     *
+     * @return whether the list is newer, and of the log that this node holds
+     */
+    synchronized boolean learns(ReplicationRefusedException refused) {
+        Identity own = parts.identity().load();
+        boolean isOfOwnLog = own.currentEpoch().isEmpty()
+                || refused.currentEpoch()
+                        .filter(currentEpoch -> currentEpoch
+                                .logId()
+                                .equals(own.currentEpoch().get().logId()))
+                        .isPresent();
+        boolean isNewer = isOfOwnLog
+                && refused.members().isPresent()
+                && members()
+                        .filter(known -> !refused.members().get().isNewerThan(known))
+                        .isEmpty();
+        if (isNewer) {
+            reported = refused.members();
+            logExclusion();
+        }
+        return isNewer;
+    }
+
+    /** Warns once if the configured members differ from the stored ones, which count. */
+    synchronized void compareWithConfiguration() {
+        Optional<Members> stored = parts.identity().load().members();
+        if (stored.isPresent()
+                && configured.isPresent()
+                && !nodes(stored.get()).equals(nodes(configured.get()))
+                && !hasWarned) {
+            hasWarned = true;
+            LOG.warning("The members of the log are " + stored.get().list() + "; this node is configured with "
+                    + configured.get().list()
+                    + ", which applies only to a new log. Configure the same nodes everywhere,"
+                    + " or change the members: POST /api/v1/cluster/nodes with the URL of a node, or DELETE"
+                    + " /api/v1/cluster/nodes?url=…");
+        }
+    }
+
+    /** Members and learners: a learner will become a member. */
+    private static Set<Member> nodes(Members members) {
+        return Stream.concat(members.list().stream(), members.learners().keySet().stream())
+                .collect(toSet());
+    }
+
+    // --- on the primary: changes by an operator
 
     /**
      * Makes a node a learner. Does nothing if it is a learner or a member.
@@ -83,7 +246,7 @@ public final class Membership {
         CompletableFuture<Optional<UUID>> introduced = new CompletableFuture<>();
         environment
                 .executor()
-                .execute(() -> Failure.staged(() -> parts.peers().apply(node).requestPreVote(introduction.get()))
+                .execute(() -> Failure.staged(() -> parts.peers().apply(node).requestPreVote(introduction()))
                         .whenComplete((position, failure) -> {
                             try {
                                 introduced.complete(id(node, position, failure));
@@ -174,7 +337,7 @@ public final class Membership {
                 LOG.info("Members changed: " + node + " ("
                         + MemberChanges.standing(next, node) + "); members " + next.list() + ", learners "
                         + next.learners().keySet());
-                changed.run();
+                recordChanges();
             }
             awaitInstalled(node, next.version().epoch(), deadlineMs, outcome);
         } catch (MembersUnchangedException e) {

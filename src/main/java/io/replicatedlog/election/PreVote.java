@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * The pre-vote of Raft (Ongaro, 2014, section 9.6): asks the other members whether they would vote for this node,
  * before it starts an election. A node that cannot win does not disturb the others, and uses up no epoch.
  *
- * <p>Thread-safe: guarded by its own monitor; calls to other nodes are made without it.
+ * <p>Thread-safe: guarded by its own monitor. {@link ElectionRules} counts under its lock, so other nodes, callbacks and
+ * the logger are called without this monitor.
  */
 final class PreVote {
 
@@ -74,6 +75,9 @@ final class PreVote {
         for (Member member : voters.others()) {
             executor.execute(() -> Failure.staged(() -> peers.apply(member).requestPreVote(request))
                     .whenComplete((position, failure) -> {
+                        if (failure != null) {
+                            LOG.log(FINE, Failure.unwrap(failure), () -> "No pre-vote from " + member);
+                        }
                         answered(member, position, failure);
                         if (Failure.unwrap(failure) instanceof ReplicationRefusedException refusal) {
                             refused.accept(refusal);
@@ -90,7 +94,6 @@ final class PreVote {
             return;
         }
         Throwable cause = Failure.unwrap(failure);
-        LOG.log(FINE, cause, () -> "No pre-vote from " + member);
         refusals.put(member, Failure.describe(cause));
         if (cause instanceof ReplicationRefusedException refusal) {
             epoch = Math.max(epoch, refusal.epoch());

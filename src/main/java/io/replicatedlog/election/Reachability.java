@@ -137,7 +137,9 @@ public final class Reachability {
 
     /** @return the reason why the member cannot be called; empty if it has granted or refused the pre-vote */
     private CompletableFuture<Optional<String>> call(Member member) {
-        return Failure.staged(() -> parts.peers().apply(member).requestPreVote(leadership.introduction()))
+        return Failure.staged(() -> parts.peers()
+                        .apply(member)
+                        .requestPreVote(leadership.membership().introduction()))
                 .handle((position, failure) -> Optional.ofNullable(Failure.unwrap(failure))
                         .filter(cause -> !(cause instanceof ReplicationRefusedException))
                         .map(Failure::describe))

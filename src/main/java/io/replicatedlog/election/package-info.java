@@ -3,8 +3,8 @@
  * ({@link io.replicatedlog.election.PreVote}) and then an election ({@link io.replicatedlog.election.Election}),
  * copies the most up-to-date log of the voters, and becomes the primary.
  *
- * <p>Start with {@link io.replicatedlog.election.Leadership}, the entry point, and
- * {@link io.replicatedlog.election.ElectionLoop}, the rules; {@link io.replicatedlog.election.VoteTally} decides.
+ * <p>Start with {@link io.replicatedlog.election.ElectionRules}, which has the rules in the order of the Raft paper.
+ * {@link io.replicatedlog.election.Leadership} runs them, and is the entry point for other packages.
  * Page: {@code docs/architecture.md}.
  */
 package io.replicatedlog.election;

@@ -20,11 +20,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotAcknowledgedException;
+import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
@@ -39,7 +41,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -361,22 +362,32 @@ class ElectionTest {
         election = new Election(
                 EPOCH,
                 new Voters(member(1), members(3), true, false, sufficient),
-                new Election.Services(
-                        log,
-                        identity,
-                        replica,
-                        others::get,
-                        new Leadership.Environment(
-                                task -> time.after(0, task), time, time, new Random(1), () -> NEW_LOG),
-                        new ConcurrentHashMap<>(),
-                        1_000_000),
-                waits::add,
-                refused -> {},
-                this::ended);
+                log,
+                identity,
+                replica,
+                others::get,
+                source -> new CallSize(1_000_000),
+                new Leadership.Environment(task -> time.after(0, task), time, time, new Random(1), () -> NEW_LOG),
+                new Election.Listener() {
+                    @Override
+                    public void waiting(String why) {
+                        waits.add(why);
+                    }
+
+                    @Override
+                    public void refused(ReplicationRefusedException refusal) {
+                        // Only the node learns from a refusal.
+                    }
+
+                    @Override
+                    public void ended(Election over, Election.Result result) {
+                        recordResult(over, result);
+                    }
+                });
         tick();
     }
 
-    private void ended(Election over, Election.Result result) {
+    private void recordResult(Election over, Election.Result result) {
         assertThat(over).isSameAs(election);
         if (result instanceof Election.Won won) {
             wins.add(won.decision());

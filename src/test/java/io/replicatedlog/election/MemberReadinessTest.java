@@ -49,12 +49,12 @@ class MemberReadinessTest {
         SampleNode manual = new SampleNode(Configured.MANUAL).holding("a");
         manual.storesMembers(3);
         manual.started().leadership.reachability().start();
-        assertThat(manual.leadership.isMember()).isTrue();
+        assertThat(manual.leadership.membership().isMember()).isTrue();
 
         manual.startsPreVote();
         manual.second.knowsMembers(manual.stored().members().orElseThrow().left(SampleMembers.member(1)));
 
-        assertThat(manual.leadership.isMember()).isFalse();
+        assertThat(manual.leadership.membership().isMember()).isFalse();
         assertThat(manual.electionEpochs()).isEmpty();
     }
 

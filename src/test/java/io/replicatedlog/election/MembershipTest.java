@@ -13,16 +13,30 @@ import io.replicatedlog.election.Membership.Outcome;
 import io.replicatedlog.election.SampleNode.Configured;
 import io.replicatedlog.primary.MembersInDoubtException;
 import io.replicatedlog.primary.MembersUnchangedException;
+import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
+import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.LogLines;
+import io.replicatedlog.storage.Identity;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Changes of the members; the first of three is the primary. */
 class MembershipTest {
+
+    private static final UUID NODE = new UUID(8, 8);
+    private static final Epoch EPOCH = new Epoch(new UUID(1, 1), 5);
+    private static final Member BEFORE = member(1);
+    private static final Member NOW = member(4);
+    private static final Members ONE = list(BEFORE).inEpoch(5);
 
     private final LogLines lines = new LogLines(Leadership.class);
     private final LogLines ofMembership = new LogLines(Membership.class);
@@ -213,7 +227,7 @@ class MembershipTest {
     void shouldReportAtItsStartThatTheMembersKnowItByAnotherUrl() {
         node = new SampleNode(Configured.PLAIN).holding("a");
         node.identity.update(before -> before.changed(members(3).left(member(1))));
-        try (LogLines ofMembers = new LogLines(MembershipView.class)) {
+        try (LogLines ofMembers = new LogLines(Membership.class)) {
             node.started();
 
             assertThat(node.readOnlyMode.reason().orElseThrow())
@@ -226,7 +240,7 @@ class MembershipTest {
     @Test
     void shouldWarnOnceIfItIsConfiguredWithOtherMembers() {
         node = new SampleNode(Configured.PLAIN).holding("a", "b").started();
-        try (LogLines ofMembers = new LogLines(MembershipView.class)) {
+        try (LogLines ofMembers = new LogLines(Membership.class)) {
             node.receivesHeartbeat(2, LAST_EPOCH);
             assertThat(ofMembers.all()).isEmpty();
 
@@ -239,6 +253,62 @@ class MembershipTest {
                     .asString()
                     .contains("this node is configured with", "Configure the same nodes everywhere");
         }
+    }
+
+    // --- a node starts under a URL that its stored members lack
+
+    @Test
+    void shouldFollowTheAddressOfTheOnlyMember() {
+        Members moved = started(leading(ONE), list(NOW));
+
+        assertThat(moved.list()).containsExactly(NOW);
+        assertThat(moved.isNewerThan(ONE)).isTrue();
+    }
+
+    @Test
+    void shouldFollowItAgainAfterAStopDuringTheElection() {
+        Identity candidate = leading(ONE.movedTo(member(2), NODE)).voted(new Vote(6, NODE));
+
+        assertThat(started(candidate, list(NOW)).list()).containsExactly(NOW);
+    }
+
+    @Test
+    void shouldNotTakeThePlaceOfTheMemberThatRemovedThisNode() {
+        Identity removed = Identity.create(NODE)
+                .following(EPOCH, Optional.of(new UUID(7, 7)), Optional.of(BEFORE.url()), Optional.of(ONE));
+
+        assertThat(started(removed, list(NOW))).isEqualTo(ONE);
+        assertThat(started(removed.voted(new Vote(6, NODE)), list(NOW))).isEqualTo(ONE);
+    }
+
+    @Test
+    void shouldKeepTheMembersInACopyFromALargerCluster() {
+        for (Members larger : List.of(list(BEFORE, member(2)).inEpoch(5), ONE.learning(member(2), Optional.empty()))) {
+            assertThat(started(leading(larger), list(NOW))).isEqualTo(larger);
+        }
+    }
+
+    @Test
+    void shouldKeepTheMemberInACopyThatIsMeantToJoinIt() {
+        assertThat(started(leading(ONE), list(BEFORE, NOW))).isEqualTo(ONE);
+        assertThat(started(leading(ONE), null)).isEqualTo(ONE);
+    }
+
+    /** The stored members after the start. */
+    private Members started(Identity stored, Members configured) {
+        SampleNode restarted = new SampleNode(Configured.PLAIN);
+        restarted.identity.update(any -> stored);
+        new Membership(NOW, Optional.ofNullable(configured), restarted.parts, restarted.environment, TIMEOUT_MS)
+                .followOwnAddress();
+        return restarted.identity.load().members().orElseThrow();
+    }
+
+    private static Identity leading(Members members) {
+        return Identity.create(NODE).leading(EPOCH, BEFORE.url(), members);
+    }
+
+    private static Members list(Member... members) {
+        return Members.of(Stream.of(members).map(Member::url).toList());
     }
 
     private CompletableFuture<Outcome> add(int number) {

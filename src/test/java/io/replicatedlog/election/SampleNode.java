@@ -77,6 +77,8 @@ final class SampleNode {
     final CommittedOffset committed = new CommittedOffset(0);
     final PrimaryLog primaryLog;
     final Replica replica;
+    final Leadership.Parts parts;
+    final Leadership.Environment environment;
     final Leadership leadership;
     final WaitingReaders readers = new WaitingReaders(
             MAX_READS,
@@ -159,6 +161,18 @@ final class SampleNode {
                         readers::moved,
                         currentEpoch -> leadership().onEstablished(currentEpoch),
                         (over, by) -> leadership().onFenced(over, by)));
+        parts = new Leadership.Parts(
+                log,
+                identity,
+                new RecoveryPermission(configured.sufficient(), Optional.empty()),
+                () -> livenessFailure,
+                replica,
+                primaryLog,
+                replication,
+                readOnlyMode,
+                others::get,
+                listenerOfLeadership());
+        environment = new Leadership.Environment(this::execute, time, time, new Random(1), () -> NEW_LOG);
         leadership = new Leadership(
                 new Leadership.Settings(
                         self,
@@ -168,18 +182,8 @@ final class SampleNode {
                         configured.isAutomatic(),
                         TIMEOUT_MS,
                         1_000_000),
-                new Leadership.Parts(
-                        log,
-                        identity,
-                        new RecoveryPermission(configured.sufficient(), Optional.empty()),
-                        () -> livenessFailure,
-                        replica,
-                        primaryLog,
-                        replication,
-                        readOnlyMode,
-                        others::get,
-                        listenerOfLeadership()),
-                new Leadership.Environment(this::execute, time, time, new Random(1), () -> NEW_LOG));
+                parts,
+                environment);
         reads = new LinearizableReads(
                 new LinearizableReads.Settings(self, READ_TIMEOUT_MS),
                 new LinearizableReads.Parts(

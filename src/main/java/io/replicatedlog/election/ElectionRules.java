@@ -1,0 +1,625 @@
+package io.replicatedlog.election;
+
+import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.LogPosition;
+import io.replicatedlog.protocol.Members;
+import io.replicatedlog.protocol.PreVoteRequest;
+import io.replicatedlog.protocol.ReplicationRefusedException;
+import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.storage.Identity;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * Decides when this node follows a primary, asks for pre-votes, starts an election and gives up. {@link Leadership}
+ * reports the events, and carries out each {@link Step}.
+ *
+ * <p>The rules stand in the order of the Raft paper (Ongaro and Ousterhout, "In Search of an Understandable Consensus
+ * Algorithm", 2014). The additions of Ongaro's thesis (2014) stand where they take effect.
+ *
+ * <ol>
+ *   <li>A higher epoch ends everything in a lower one (section 5.1).
+ *   <li>A node stays a secondary while it receives heartbeats (section 5.2).
+ *   <li>Without heartbeats, its election timer expires (section 5.2).
+ *   <li>The node asks whether it could win: the pre-vote (thesis, section 9.6).
+ *   <li>The node becomes a candidate in a new epoch (section 5.2).
+ *   <li>Each node votes at most once in an epoch (section 5.2).
+ *   <li>The candidate wins, another node wins, or no node wins (section 5.2).
+ *   <li>The winner has every committed entry (section 5.4.1).
+ *   <li>A primary that cannot continue steps down, or transfers its leadership (thesis, section 3.10).
+ * </ol>
+ *
+ * <p>Thread-safe: its own monitor guards all fields. Under the monitor, no method waits, logs, or calls a listener, the
+ * disk or another node. So a caller may hold any lock, except that of a {@link PreVote} or an {@link Election}. Times
+ * are milliseconds of a monotonic clock.
+ */
+final class ElectionRules {
+
+    private static final int TICKS_PER_TIMEOUT = 8;
+
+    private static final Step WAIT = new Wait();
+
+    private final Leadership.Settings settings;
+    private final long timeoutMs;
+    private final Supplier<Optional<Members>> members;
+    private final Supplier<OptionalInt> sufficientVotes;
+    private final Clock clock;
+    private final RandomGenerator random;
+
+    /** The highest epoch that this node has learned of in this process. Never falls. */
+    private long highestEpoch;
+
+    /** The epoch of the last heartbeat; {@code null} if the next heartbeat must count as that of a new primary. */
+    private Epoch followed;
+
+    /** The time of the last heartbeat; empty after a vote, a won election, or the end of the primary's process. */
+    private OptionalLong heartbeatMs = OptionalLong.empty();
+
+    /** The last time at which this or another node was known to be the primary; empty if never in this process. */
+    private OptionalLong lastPrimaryMs = OptionalLong.empty();
+
+    /** The last time at which another node answered that it has a primary; before that, the start of the process. */
+    private long primaryReportedMs;
+
+    /** The start of the election timer. Each heartbeat moves it. */
+    private long timerStartMs;
+
+    /** The time from {@link #timerStartMs} until the election timer expires. */
+    private long timerLengthMs;
+
+    /** Set while a probe of the primary is under way; there is at most one. */
+    private boolean isProbing;
+
+    /** The pre-vote under way, or {@code null}. Never set together with {@link #election}. */
+    private PreVote preVote;
+
+    /** The election under way, or {@code null}. This node is a candidate while the field is set. */
+    private Election election;
+
+    /** The start time of the pre-vote or the election. */
+    private long startedMs;
+
+    /** Set once the process is stopping: this node starts no election from then on. */
+    private boolean isStopping;
+
+    /** A decision, which the caller carries out without the monitor. */
+    sealed interface Step {}
+
+    /** No action is due. */
+    record Wait() implements Step {}
+
+    /** Create a pre-vote, and pass it to {@link ElectionRules#startPreVote}. */
+    record StartPreVote(Voters voters) implements Step {}
+
+    /** Ask the other members, and call {@link ElectionRules#countPreVotes} after each answer. */
+    record RequestPreVotes(PreVote preVote) implements Step {}
+
+    /** Tell the operator why the pre-vote was lost. */
+    record ReportLostPreVote(PreVote preVote) implements Step {}
+
+    /** Vote for this node in {@link ElectionRules#nextEpoch}, and request the other votes. */
+    record StartElection(Voters voters) implements Step {}
+
+    /** Refuse the caller that has asked for an election. */
+    record RefuseElection(String why) implements Step {}
+
+    /**
+     * Request the missing votes again, then ask {@link ElectionRules#isHopeless}.
+     *
+     * @param isLate whether the time to answer is over
+     */
+    record ContinueElection(Election election, long startedMs, boolean isLate) implements Step {}
+
+    /**
+     * @param members the newest known members; must take no lock
+     * @param sufficientVotes the number of votes that an operator has declared sufficient; must take no lock
+     */
+    ElectionRules(
+            Leadership.Settings settings,
+            Supplier<Optional<Members>> members,
+            Supplier<OptionalInt> sufficientVotes,
+            Clock clock,
+            RandomGenerator random) {
+        this.settings = settings;
+        this.timeoutMs = settings.timeoutMs();
+        this.members = members;
+        this.sufficientVotes = sufficientVotes;
+        this.clock = clock;
+        this.random = random;
+        this.primaryReportedMs = clock.nowMs();
+    }
+
+    /**
+     * Decides the next step of a node that is not the primary. Called at each tick.
+     *
+     * <p>An unhealthy node gives up: as the primary, it would have to step down at once.
+     */
+    synchronized Step next(boolean isHealthy) {
+        if (!isHealthy) {
+            giveUp();
+            return WAIT;
+        }
+        boolean isLate = clock.nowMs() - startedMs >= timeoutMs;
+        if (election != null) {
+            return new ContinueElection(election, startedMs, isLate);
+        }
+        if (preVote != null) {
+            return countPreVotes(preVote, isLate);
+        }
+        return isPreVoteDue() && startsElections()
+                ? voters().<Step>map(StartPreVote::new).orElse(WAIT)
+                : WAIT;
+    }
+
+    // --- 1. A higher epoch ends everything in a lower one
+
+    /** Remembers an epoch: this node's next election must be above it, or the voters would refuse it. */
+    synchronized void learn(long epoch) {
+        highestEpoch = Math.max(highestEpoch, epoch);
+    }
+
+    /**
+     * Learns an epoch, and ends an election in a lower one. The caller ends a lower epoch of this node as the primary.
+     *
+     * <p>Example: this node is a candidate in epoch 6, and votes for another node in epoch 7. Votes for epoch 6 may
+     * still arrive. They must not make this node the primary, because its vote has promised to accept nothing below 7.
+     *
+     * @param epoch {@link Long#MAX_VALUE} ends every election, but is no epoch
+     */
+    synchronized void learnAndGiveUpBelow(long epoch) {
+        if (epoch < Long.MAX_VALUE) {
+            learn(epoch);
+        }
+        giveUpBelow(epoch);
+    }
+
+    /** Ends the pre-vote and the election. */
+    synchronized void giveUp() {
+        giveUpBelow(Long.MAX_VALUE);
+        preVote = null;
+    }
+
+    /** @return whether this call has ended an election */
+    private boolean giveUpBelow(long epoch) {
+        boolean isLower = election != null && election.epoch() < epoch;
+        if (isLower) {
+            election.giveUp();
+            election = null;
+        }
+        return isLower;
+    }
+
+    // --- 2. A node stays a secondary while it receives heartbeats
+
+    /** The time between two ticks. A primary sends heartbeats at its ticks, so one lost heartbeat starts no election. */
+    long tickMs() {
+        return Math.max(1, timeoutMs / TICKS_PER_TIMEOUT);
+    }
+
+    /**
+     * Records a heartbeat of the primary that this node follows already. Called for each batch: must stay cheap.
+     *
+     * @return {@code false}, without a change, if this node must {@link #follow} the primary first
+     */
+    synchronized boolean heartbeat(Epoch currentEpoch) {
+        boolean isFollowing = currentEpoch.equals(followed) && preVote == null && election == null;
+        if (isFollowing) {
+            recordHeartbeat(currentEpoch);
+        }
+        return isFollowing;
+    }
+
+    private void recordHeartbeat(Epoch currentEpoch) {
+        followed = currentEpoch;
+        timerStartMs = clock.nowMs();
+        heartbeatMs = OptionalLong.of(timerStartMs);
+        lastPrimaryMs = heartbeatMs;
+    }
+
+    /** Returns whether a heartbeat arrived within the election time-out. */
+    synchronized boolean receivesHeartbeats() {
+        return heartbeatMs.isPresent() && clock.nowMs() - heartbeatMs.getAsLong() < timeoutMs;
+    }
+
+    /**
+     * Detects the loss of the primary. Called at each tick.
+     *
+     * @return the time since its last heartbeat, once for each loss; else empty
+     */
+    synchronized OptionalLong detectLostPrimary() {
+        if (followed == null || receivesHeartbeats()) {
+            return OptionalLong.empty();
+        }
+        followed = null;
+        return withoutPrimaryMs();
+    }
+
+    private void forgetPrimary() {
+        followed = null;
+        heartbeatMs = OptionalLong.empty();
+    }
+
+    // --- 3. Without heartbeats, the election timer expires
+
+    /**
+     * Decides this node's turn among the possible candidates: a delay from 0 to below the span. Every wait that must
+     * differ between nodes takes its delay from here.
+     *
+     * <p>The delay is random. Three nodes with equal waits would each vote for themselves, and do so again in the next
+     * epoch. With different waits, the first candidate usually has won before the second one starts.
+     */
+    private long turnMs(long spanMs) {
+        return random.nextLong(spanMs);
+    }
+
+    /** One to two election time-outs. */
+    private long usualWaitMs() {
+        return timeoutMs + turnMs(timeoutMs);
+    }
+
+    /** Gives a primary, or a candidate with this node's vote, the usual time to send a heartbeat. */
+    synchronized void restartTimer() {
+        restartTimer(usualWaitMs());
+    }
+
+    private void restartTimer(long lengthMs) {
+        timerStartMs = clock.nowMs();
+        timerLengthMs = lengthMs;
+    }
+
+    /**
+     * The process has started. A node that may create the log starts a pre-vote at once, so that a new cluster does not
+     * wait. Any other node waits longer than usual: a primary needs time to notice that the node is back.
+     */
+    synchronized void processStarted() {
+        restartTimer(settings.createsLog() ? 0 : timeoutMs + usualWaitMs());
+    }
+
+    /** The storage works again. The timer has expired meanwhile, although a primary may exist. */
+    synchronized void storageRecovered() {
+        restartTimer(settings.createsLog() ? 0 : usualWaitMs());
+    }
+
+    /**
+     * Decides whether the primary is suspected of having ended: it has been silent for half the election time-out. A
+     * live primary sends at least two heartbeats in that time.
+     *
+     * @return the epoch of that primary; empty without a suspicion
+     */
+    private Optional<Epoch> suspectedPrimary() {
+        boolean isSilent = heartbeatMs.isPresent() && clock.nowMs() - heartbeatMs.getAsLong() >= timeoutMs / 2;
+        return isSilent ? Optional.ofNullable(followed) : Optional.empty();
+    }
+
+    /**
+     * Starts a probe of a suspected primary, unless one is under way. Raft has no probe: it waits for the whole
+     * time-out, even if the primary's machine could tell that the process has ended.
+     *
+     * @return the epoch of the primary that the caller must probe, and pass to {@link #probeEnded}; else empty
+     */
+    synchronized Optional<Epoch> startProbe() {
+        Optional<Epoch> suspected = isProbing ? Optional.empty() : suspectedPrimary();
+        isProbing = isProbing || suspected.isPresent();
+        return suspected;
+    }
+
+    /**
+     * Shortens the election timer if the primary has refused the connection: its process has ended. Any other result is
+     * inconclusive, because a busy primary does not answer either. A newer heartbeat outweighs the refusal.
+     *
+     * @return the time until the shortened timer expires; empty if the timer is unchanged
+     */
+    synchronized OptionalLong probeEnded(Epoch probed, boolean isConnectionRefused) {
+        isProbing = false;
+        if (!isConnectionRefused || !suspectedPrimary().equals(Optional.of(probed))) {
+            return OptionalLong.empty();
+        }
+        heartbeatMs = OptionalLong.empty(); // this node grants pre-votes from now on
+        restartTimer(turnMs(tickMs()));
+        return OptionalLong.of(timerLengthMs);
+    }
+
+    // --- 4. The node asks whether it could win: the pre-vote
+
+    /**
+     * Returns whether this node starts elections by itself. Without automatic fail-over, a node does so only if it
+     * may create the log, or if an operator has chosen it by allowing it fewer votes.
+     */
+    private boolean startsElections() {
+        boolean isChosen = sufficientVotes.get().isPresent() && !settings.isFixed();
+        return !isStopping && (settings.createsLog() || settings.isAutomatic() || isChosen);
+    }
+
+    /**
+     * The voters; empty while the members are unknown, or this node is not one of them. A learner or a removed node is
+     * never a candidate: its own vote is part of no majority.
+     */
+    Optional<Voters> voters() {
+        return members.get()
+                .filter(known -> known.contains(settings.self()))
+                .map(known -> new Voters(
+                        settings.self(), known, settings.createsLog(), settings.isFixed(), sufficientVotes.get()));
+    }
+
+    private boolean isPreVoteDue() {
+        return clock.nowMs() - timerStartMs >= timerLengthMs && preVote == null && election == null;
+    }
+
+    /**
+     * Starts a pre-vote, unless a heartbeat or another thread came first. A fixed primary asks no member, because no
+     * other node can be the primary.
+     *
+     * <p>Example: a node is cut off for an hour. Without pre-votes it would return with a high epoch, and depose a
+     * healthy primary. With them, it has stored nothing and used no epoch.
+     */
+    synchronized Step startPreVote(PreVote next) {
+        if (!isPreVoteDue()) {
+            return WAIT;
+        }
+        startedMs = clock.nowMs();
+        preVote = next;
+        return settings.isFixed() ? preVoteWon(next) : new RequestPreVotes(next);
+    }
+
+    /**
+     * Decides about the pre-vote request of another node. Reads no field that changes, and so takes no lock.
+     *
+     * @param own the stored identity of this node
+     * @param position of this node's log
+     * @param requireCandidate checks the lists of members, as for a vote (rule 6)
+     * @param hasPrimary whether this node receives heartbeats, or is a primary with a quorum
+     * @throws ReplicationRefusedException if this node does not grant the pre-vote
+     */
+    void checkPreVote(
+            PreVoteRequest request, Identity own, LogPosition position, Runnable requireCandidate, boolean hasPrimary) {
+        // A node of another cluster must not become the primary of these entries.
+        if (!position.isEmpty()
+                && request.logId().filter(log -> !position.isOf(log)).isPresent()) {
+            throw refusal(Reason.FOREIGN_LOG, "This node holds a different log than " + request.url(), own, position);
+        }
+        requireCandidate.run();
+        // One node with a bad link must not depose a primary that the others still follow.
+        if (hasPrimary) {
+            throw refusal(Reason.LED, "This node has a primary, or is the primary", own, position);
+        }
+        // A node with a further log need not copy entries first. It refuses only if it can be the candidate instead.
+        if (settings.isAutomatic() && position.isComplete() && position.isFurtherThan(positionOf(request, own))) {
+            throw refusal(Reason.FURTHER, "This node's log is more up to date than the candidate's", own, position);
+        }
+    }
+
+    private static LogPosition positionOf(PreVoteRequest request, Identity own) {
+        return new LogPosition(
+                request.candidate(),
+                0,
+                own.currentEpoch(),
+                request.matched(),
+                request.end(),
+                0,
+                0,
+                true,
+                Optional.empty());
+    }
+
+    static ReplicationRefusedException refusal(Reason reason, String why, Identity own, LogPosition position) {
+        return new ReplicationRefusedException(
+                reason, why, own.currentEpoch(), own.epoch(), position.end(), own.members());
+    }
+
+    /**
+     * Ends a pre-vote that is won ({@link PreVote#isWon}) or has had its time. A lost pre-vote is repeated within one
+     * election time-out, because it disturbs no node.
+     *
+     * @param isLate whether the time to answer is over
+     */
+    synchronized Step countPreVotes(PreVote counted, boolean isLate) {
+        if (counted.isWon(isLate)) {
+            return preVoteWon(counted);
+        }
+        if (!isLate) {
+            return WAIT;
+        }
+        restartTimer(turnMs(timeoutMs));
+        learn(counted.epoch());
+        return end(counted) ? new ReportLostPreVote(counted) : WAIT;
+    }
+
+    /** Only the call that ends the pre-vote starts an election; each further answer would start another one. */
+    private Step preVoteWon(PreVote won) {
+        if (!end(won) || isStopping) {
+            return WAIT;
+        }
+        learn(won.epoch());
+        return voters().<Step>map(StartElection::new).orElse(WAIT);
+    }
+
+    /** @return whether this call has ended the pre-vote */
+    private boolean end(PreVote over) {
+        boolean isCurrent = preVote == over;
+        if (isCurrent) {
+            preVote = null;
+        }
+        return isCurrent;
+    }
+
+    /** A refusal has shown a newer list of members. A majority of the old list proves nothing, so this node starts over. */
+    synchronized void newerMembersReported() {
+        giveUp();
+        restartTimer(0);
+    }
+
+    // --- 5. The node becomes a candidate in a new epoch
+
+    /**
+     * Chooses an epoch that no other node is known to have used.
+     *
+     * <p>Unlike Raft's term, the epoch is not below the wall clock. If an operator allows too few votes, no voter may
+     * know the highest epoch; the wall clock is above that epoch.
+     *
+     * @param storedEpoch the highest that this node has voted in or followed
+     * @param lastEntryEpoch of the last entry of this node's log
+     */
+    synchronized long nextEpoch(long storedEpoch, long lastEntryEpoch) {
+        long known = Math.max(highestEpoch, Math.max(storedEpoch, lastEntryEpoch));
+        return Math.max(known + 1, clock.wallClockMs());
+    }
+
+    /** This node has voted for itself, and is a candidate from now on. */
+    synchronized void electionStarted(Election next) {
+        giveUpBelow(next.epoch());
+        followed = null;
+        preVote = null; // of an election that starts without one; won later, it would start a second election
+        election = next;
+        startedMs = clock.nowMs();
+    }
+
+    synchronized boolean isCandidate() {
+        return election != null;
+    }
+
+    // --- 6. Each node votes at most once in an epoch
+    //
+    // io.replicatedlog.secondary.EpochGuard grants or refuses a vote, in its method vote. It runs under the monitor of
+    // the
+    // Replica, so that no batch of a lower epoch is stored after the vote. A node refuses its vote
+    //  - in an epoch below its own, or in an epoch of another node: two majorities overlap, so one candidate wins;
+    //  - to a candidate of another log;
+    //  - to a candidate that is not a member, or knows an older list of members.
+    // The vote is on disk before it is sent, so that a restarted node does not vote twice.
+
+    /**
+     * This node has voted for another one, or its log was replaced. It no longer follows its last primary, and ends its
+     * pre-vote: two candidates would only outbid each other's epochs.
+     */
+    synchronized void votedForAnother() {
+        forgetPrimary();
+        preVote = null;
+    }
+
+    // --- 7. The candidate wins, another node wins, or no node wins
+
+    /**
+     * This node has won ({@link VoteTally} counts the votes), and has started its epoch.
+     *
+     * @return {@code false} if the election was given up meanwhile, after a vote in a higher epoch or a failure of the
+     *     storage; the caller must end the epoch again
+     */
+    synchronized boolean electionWon(Election won) {
+        forgetPrimary();
+        return end(won);
+    }
+
+    /**
+     * Another node has won: follows the primary that has sent a heartbeat. An election in the same epoch ends too,
+     * because an epoch has one primary.
+     *
+     * @return whether this call has ended an election
+     */
+    synchronized boolean follow(Epoch currentEpoch) {
+        boolean wasCandidate = giveUpBelow(currentEpoch.number() + 1);
+        preVote = null;
+        recordHeartbeat(currentEpoch);
+        return wasCandidate;
+    }
+
+    /**
+     * Returns whether an election has lacked votes for two election time-outs, as after a split vote. An election with
+     * enough votes has no limit, because copying a log may take long. A fixed primary has no rival, and keeps waiting.
+     */
+    boolean isHopeless(ContinueElection step) {
+        return !settings.isFixed() && !step.election().isDecided() && clock.nowMs() - step.startedMs() >= 2 * timeoutMs;
+    }
+
+    /** This node has lost. Rivals spread their next attempts over two election time-outs, to avoid another split vote. */
+    synchronized void electionLost(Election lost) {
+        end(lost);
+        restartTimer(turnMs((settings.isFixed() ? 1 : 2) * timeoutMs));
+    }
+
+    /** @return whether this call has ended the election */
+    private boolean end(Election over) {
+        boolean isCurrent = election == over;
+        if (isCurrent) {
+            election = null;
+        }
+        return isCurrent;
+    }
+
+    // --- 8. The winner has every committed entry
+    //
+    // In Raft, a node refuses its vote to a candidate with an older log. Here the node votes, and reports the position
+    // of its log. VoteTally chooses the furthest log among a majority, and the Election copies that log (TakeOver)
+    // before it is won. So an operator can make any member the primary.
+    //
+    // Example: an entry is committed on A and B, and A dies. C lacks the entry, but needs the vote of B, and so copies
+    // the entry from B. That fails if B has lost its disk, so Voters counts only the votes of complete members.
+
+    // --- 9. A primary that cannot continue steps down, or transfers its leadership
+
+    /** This node is the primary at this tick. After its epoch, another node has one time-out to start the next one. */
+    synchronized void leads() {
+        restartTimer(timeoutMs);
+    }
+
+    /**
+     * Returns whether the primary must step down. The heartbeats of an unhealthy primary would prevent every election.
+     * Without automatic fail-over it stays, because no other node would take its place.
+     */
+    boolean mustStepDown(boolean isHealthy) {
+        return !isHealthy && settings.isAutomatic();
+    }
+
+    /** This node is no longer the primary. */
+    synchronized void steppedDown() {
+        lastPrimaryMs = OptionalLong.of(clock.nowMs());
+    }
+
+    /**
+     * Decides about an election that the primary ({@link LeadershipTransfer}) or an operator asks for. It has no
+     * pre-vote, which the members would refuse while they receive heartbeats. A delayed request of an earlier primary
+     * must not depose the present one, so the request names its epoch.
+     *
+     * @param over the epoch of the primary that transfers its leadership; empty for an operator
+     * @param own the stored identity of this node
+     */
+    synchronized Step electionRequested(Optional<Epoch> over, Identity own, boolean isHealthy) {
+        if (over.isPresent() && !own.isOf(over.get())) {
+            return new RefuseElection("This node does not follow " + over.get());
+        }
+        Optional<Voters> voters = voters();
+        if (isStopping || voters.isEmpty() || !isHealthy || settings.isFixed()) {
+            return new RefuseElection("This node cannot become the primary: it is stopping, unhealthy or not a member,"
+                    + " or its role is fixed");
+        }
+        over.ifPresent(currentEpoch -> learn(currentEpoch.number()));
+        return new StartElection(voters.get());
+    }
+
+    /** The process is stopping. A node that won an election now would cause a second fail-over. */
+    synchronized void stop() {
+        isStopping = true;
+    }
+
+    // --- times without a primary, for operators and readiness; no rule depends on them
+
+    /** The time since this or another node was last known to be the primary; empty if never in this process. */
+    synchronized OptionalLong withoutPrimaryMs() {
+        return lastPrimaryMs.isPresent()
+                ? OptionalLong.of(clock.nowMs() - lastPrimaryMs.getAsLong())
+                : OptionalLong.empty();
+    }
+
+    /** Another node has answered that it has a primary, or is the primary. */
+    synchronized void primaryReported() {
+        primaryReportedMs = clock.nowMs();
+    }
+
+    /** The time for which neither a heartbeat nor an answer has shown a primary to this process. */
+    synchronized long withoutSignOfPrimaryMs() {
+        return Math.min(clock.nowMs() - primaryReportedMs, withoutPrimaryMs().orElse(Long.MAX_VALUE));
+    }
+}
