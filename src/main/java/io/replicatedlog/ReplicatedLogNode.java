@@ -272,9 +272,14 @@ public final class ReplicatedLogNode {
         leadership = newLeadership(identity, liveness, connections);
         readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
         reads = new LinearizableReads(
-                new LinearizableReads.Settings(self, config.requestTimeoutMs()),
-                new LinearizableReads.Parts(
-                        leadership::primary, primaryLog, replication, connections::peer, readers, storage.identity()),
+                self,
+                config.requestTimeoutMs(),
+                leadership::primary,
+                primaryLog,
+                replication,
+                connections::peer,
+                readers,
+                storage.identity(),
                 runtime.threads().calls(),
                 runtime.scheduler());
         ReplacedLogDetector replaced = new ReplacedLogDetector(

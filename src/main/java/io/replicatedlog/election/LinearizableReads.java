@@ -28,8 +28,14 @@ import java.util.function.Supplier;
  */
 public final class LinearizableReads {
 
-    private final Settings settings;
-    private final Parts parts;
+    private final Member self;
+    private final long timeoutMs;
+    private final Supplier<Optional<Member>> currentPrimary;
+    private final PrimaryLog primaryLog;
+    private final Replication replication;
+    private final Function<Member, Peer> peers;
+    private final WaitingReaders readers;
+    private final IdentityStore identity;
     private final Executor executor;
     private final Scheduler scheduler;
 
@@ -40,29 +46,29 @@ public final class LinearizableReads {
     private boolean isAsking;
 
     /**
-     * Immutable settings.
-     *
      * @param self the URL of this node
      * @param timeoutMs the time-out of one request, in milliseconds; a read waits at most twice as long
+     * @param currentPrimary the primary, if this node knows one
      */
-    public record Settings(Member self, long timeoutMs) {}
-
-    /**
-     * The parts of this node that these reads use.
-     *
-     * @param primary the current primary, if this node knows one
-     */
-    public record Parts(
-            Supplier<Optional<Member>> primary,
+    public LinearizableReads(
+            Member self,
+            long timeoutMs,
+            Supplier<Optional<Member>> currentPrimary,
             PrimaryLog primaryLog,
             Replication replication,
             Function<Member, Peer> peers,
             WaitingReaders readers,
-            IdentityStore identity) {}
-
-    public LinearizableReads(Settings settings, Parts parts, Executor executor, Scheduler scheduler) {
-        this.settings = settings;
-        this.parts = parts;
+            IdentityStore identity,
+            Executor executor,
+            Scheduler scheduler) {
+        this.self = self;
+        this.timeoutMs = timeoutMs;
+        this.currentPrimary = currentPrimary;
+        this.primaryLog = primaryLog;
+        this.replication = replication;
+        this.peers = peers;
+        this.readers = readers;
+        this.identity = identity;
         this.executor = executor;
         this.scheduler = scheduler;
     }
@@ -75,10 +81,10 @@ public final class LinearizableReads {
      * @throws TooManyReadersException if the limit of waiting readers is reached
      */
     public CompletionStage<Void> await() {
-        CompletableFuture<Void> place = parts.readers().reserve();
+        CompletableFuture<Void> place = readers.reserve();
         CompletableFuture<Void> shown = new CompletableFuture<>();
         Runnable deadline = scheduler.after(
-                2 * settings.timeoutMs(),
+                2 * timeoutMs,
                 () -> fail(shown, "This node has not reached the committed offset of the primary in time"));
         shown.whenComplete((nothing, failure) -> {
             deadline.run();
@@ -102,7 +108,7 @@ public final class LinearizableReads {
 
     private void awaitShown(ReadIndex index, CompletableFuture<Void> read) {
         try {
-            CompletableFuture<Void> place = parts.readers().await(ReadLevel.COMMITTED, index.offset() - 1);
+            CompletableFuture<Void> place = readers.await(ReadLevel.COMMITTED, index.offset() - 1);
             read.whenComplete((nothing, failure) -> place.cancel(false));
             place.whenComplete((nothing, failure) -> answer(index, read));
         } catch (TooManyReadersException e) {
@@ -112,8 +118,8 @@ public final class LinearizableReads {
 
     /** The wait may have ended because the node is stopping, and the log may not be the primary's. */
     private void answer(ReadIndex index, CompletableFuture<Void> read) {
-        boolean isShown = parts.readers().end(ReadLevel.COMMITTED) >= index.offset()
-                && parts.identity().load().isOf(index.currentEpoch().logId());
+        boolean isShown = readers.end(ReadLevel.COMMITTED) >= index.offset()
+                && identity.load().isOf(index.currentEpoch().logId());
         if (isShown) {
             read.complete(null);
         } else {
@@ -157,12 +163,12 @@ public final class LinearizableReads {
 
     private CompletionStage<ReadIndex> ask() {
         Member primary =
-                parts.primary().get().orElseThrow(() -> new NotConfirmedException("No primary is known to this node"));
-        return primary.equals(settings.self()) ? index() : ask(primary);
+                currentPrimary.get().orElseThrow(() -> new NotConfirmedException("No primary is known to this node"));
+        return primary.equals(self) ? index() : ask(primary);
     }
 
     private CompletionStage<ReadIndex> ask(Member primary) {
-        return Failure.staged(() -> parts.peers().apply(primary).readIndex()).exceptionally(failure -> {
+        return Failure.staged(() -> peers.apply(primary).readIndex()).exceptionally(failure -> {
             throw new NotConfirmedException(
                     "No committed offset from the primary " + primary + ": " + Failure.describe(failure));
         });
@@ -171,18 +177,18 @@ public final class LinearizableReads {
     /**
      * The read index of this node as the primary, requested by other nodes.
      *
-     * @return as {@link PrimaryReads#readIndex}
+     * @return fails with a {@link NotConfirmedException} unless a majority confirms in time that this node is the primary
      */
     public CompletionStage<ReadIndex> index() {
-        CompletionStage<ReadIndex> index = parts.primaryLog().reads().readIndex(settings.timeoutMs());
-        parts.replication().wake();
-        Runnable deadline = scheduler.after(settings.timeoutMs(), this::expire);
+        CompletionStage<ReadIndex> index = primaryLog.reads().readIndex(timeoutMs);
+        replication.wake();
+        Runnable deadline = scheduler.after(timeoutMs, this::expire);
         index.whenComplete((found, failure) -> deadline.run());
         return index;
     }
 
     private void expire() {
-        parts.primaryLog().reads().expireReads();
-        parts.replication().wake();
+        primaryLog.reads().expireReads();
+        replication.wake();
     }
 }

@@ -185,9 +185,14 @@ final class SampleNode {
                 parts,
                 environment);
         reads = new LinearizableReads(
-                new LinearizableReads.Settings(self, READ_TIMEOUT_MS),
-                new LinearizableReads.Parts(
-                        leadership::primary, primaryLog, replication, others::get, readers, identity),
+                self,
+                READ_TIMEOUT_MS,
+                leadership::primary,
+                primaryLog,
+                replication,
+                others::get,
+                readers,
+                identity,
                 this::execute,
                 time);
     }
