@@ -6,7 +6,7 @@ import java.io.IOException;
  * The free space of the disk, and whether appends are accepted. Appends are refused when less than the reserve is free,
  * until twice the reserve is free: otherwise a disk at its limit would accept every other append.
  *
- * <p>Not thread-safe: guarded by {@link LogLocks#appending}.
+ * <p>Not thread-safe: the {@link SegmentedLog} changes it only under its lock for appends.
  */
 final class DiskSpace {
 

@@ -11,8 +11,8 @@ import java.util.zip.CRC32C;
  * but is itself forced only sometimes, so the stored offset may be too low and is never too high. After a crash, the
  * stored offset distinguishes the incomplete end of an unacknowledged write from damage to acknowledged entries.
  *
- * <p>Not thread-safe, except for {@link #force}: guarded by {@link LogLocks#appending}. The file,
- * big-endian:
+ * <p>Not thread-safe, except for {@link #force}: the {@link SegmentedLog} writes it under its lock for appends. The
+ * file, big-endian:
  *
  * <pre>
  *  0  int32   magic "RLD2"

@@ -40,20 +40,12 @@ final class FailureLatch {
         }
     }
 
-    /** @throws StorageException if entries are damaged, or no segments are open */
-    void checkReadable(ReadView view) {
-        StorageException found = failure;
-        if (found != null && (found.isDamage() || view.segments() == null)) {
-            throw found;
-        }
-    }
-
     /** Stores a failure, and returns it to be thrown. */
     StorageException failed(String what, Exception cause) {
         return keep(StorageException.failed(what, cause));
     }
 
-    /** As {@link #failed}. */
+    /** Stores damage as the failure, and returns it to be thrown. */
     StorageException damaged(DamagedRecordException damage) {
         return keep(Damage.of(disk, damage));
     }
@@ -75,7 +67,7 @@ final class FailureLatch {
         }
     }
 
-    /** As {@link #attempt}. */
+    /** Runs a query, and stores its failure. */
     boolean query(String whatFails, Query query) {
         try {
             return query.run();

@@ -116,7 +116,7 @@ final class ReadView {
         change(newEnd, () -> {});
     }
 
-    /** As {@link Log#epochAt}; empty if no segments are open. */
+    /** The epoch of an entry, or of the one before the start; empty if there is no such entry in open segments. */
     OptionalLong epochAt(long offset) {
         lock.readLock().lock();
         try {
@@ -131,12 +131,12 @@ final class ReadView {
         }
     }
 
-    /** As {@link Log#epochBefore}. */
+    /** The epoch of the entry before an offset; 0 if there is none. */
     long epochBefore(long offset) {
         return epochAt(offset - 1).orElse(0);
     }
 
-    /** As {@link Log#appendBoundaryAtOrBefore}; 0 if no segments are open. */
+    /** The greatest append boundary up to an offset and the end; 0 if no segments are open. */
     long appendBoundaryAtOrBefore(long offset) throws IOException, DamagedRecordException {
         lock.readLock().lock();
         try {
@@ -150,7 +150,7 @@ final class ReadView {
         }
     }
 
-    /** As {@link Log#read}; empty if no segments are open. */
+    /** Reads across segments within the limits of {@link Log#read}; returns no entry if no segments are open. */
     Records read(long from, int maxEntries, int maxBytes) throws IOException, DamagedRecordException {
         lock.readLock().lock();
         try {
@@ -224,7 +224,7 @@ final class ReadView {
 
     /** A read from files. */
     @FunctionalInterface
-    private interface Reading<T> {
+    interface Reading<T> {
         T read() throws IOException, DamagedRecordException;
     }
 

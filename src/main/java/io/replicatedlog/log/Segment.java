@@ -14,7 +14,7 @@ import java.util.function.IntConsumer;
  */
 final class Segment implements Closeable {
 
-    private static final int REWRITE_BYTES = 1024 * 1024;
+    private static final int WRITE_AGAIN_BYTES = 1024 * 1024;
 
     private final long first;
     private final DiskFile file;
@@ -91,9 +91,9 @@ final class Segment implements Closeable {
     }
 
     /** Writes the entries from this offset again, unchanged. */
-    void rewrite(long from) throws IOException, DamagedRecordException {
+    void writeAgain(long from) throws IOException, DamagedRecordException {
         for (long next = Math.max(first, from); next < end(); ) {
-            Records some = read(next, Integer.MAX_VALUE, REWRITE_BYTES);
+            Records some = read(next, Integer.MAX_VALUE, WRITE_AGAIN_BYTES);
             file.write(placeOf(next).position(), some.bytes());
             next = some.end();
         }

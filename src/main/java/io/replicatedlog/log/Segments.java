@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * The segments of an open log, as files on a disk. Appends go to the last one, the active segment. An earlier segment
  * is <em>sealed</em> once it is completely forced and its index file is written; no other segment has an index file.
  *
- * <p>Modified under the {@link LogLocks} of the log that owns it; {@link #of} and {@link #active} may be called
- * during {@link #roll}.
+ * <p>Modified under the locks of the {@link SegmentedLog}; {@link #of} and {@link #active} may be called during
+ * {@link #roll}.
  */
 final class Segments {
 
@@ -73,7 +73,7 @@ final class Segments {
         return segments.isEmpty() ? start.offset() : active().end();
     }
 
-    /** As {@link Log#appendBoundaryAtOrBefore}, for an offset up to the end. */
+    /** The greatest append boundary up to an offset, which must not be above the end. Reads one record. */
     long appendBoundaryAtOrBefore(long offset) throws IOException, DamagedRecordException {
         return offset <= start.offset()
                 ? offset
@@ -102,7 +102,7 @@ final class Segments {
         add(new Segment(first, file, new SegmentIndex(first)), false);
     }
 
-    /** As {@link #roll}, unless the active segment is empty. */
+    /** Starts the next segment, unless the active one is empty. */
     void rollIfUsed() throws IOException {
         if (active().size() > 0) {
             roll();
@@ -111,16 +111,66 @@ final class Segments {
 
     /** The next force, which covers every entry that was appended before this call and is not known to be forced. */
     PendingForce pendingForce() {
-        return new PendingForce(disk, hasNewFiles.getAndSet(false), List.copyOf(unsealed.values()), this::seal);
+        return new PendingForce(hasNewFiles.getAndSet(false), List.copyOf(unsealed.values()));
     }
 
     /**
-     * Rewrites every entry from this offset that is not known to be forced. An earlier process may have failed to force
-     * it: the system then treats it as written, and would report success for the next force.
+     * One force of the log: it covers the segments that were not sealed when it started, in order, and so may run during
+     * appends. After a crash between any two steps, an index file exists only beside a segment that is forced, as are
+     * all segments before it.
      */
-    void rewrite(long from) throws IOException, DamagedRecordException {
+    final class PendingForce {
+
+        private final boolean includesDirectory;
+
+        /** In order; the last one was active. */
+        private final List<Segment> covered;
+
+        private PendingForce(boolean includesDirectory, List<Segment> covered) {
+            this.includesDirectory = includesDirectory;
+            this.covered = covered;
+        }
+
+        /**
+         * Forces the segments, and seals the complete ones.
+         *
+         * @throws IOException if a force failed; it must not be repeated
+         */
+        void force() throws IOException {
+            if (includesDirectory) {
+                disk.force();
+            }
+            int last = covered.size() - 1;
+            for (Segment complete : covered.subList(0, last)) {
+                complete.force();
+                seal(complete);
+            }
+            covered.get(last).force();
+        }
+
+        /** Returns whether at least one of the segments is complete. */
+        boolean hasComplete() {
+            return covered.size() > 1;
+        }
+    }
+
+    /** Writes the index file, which only saves time at the next start: if the disk is full, a later force writes it. */
+    private void seal(Segment segment) throws IOException {
+        try {
+            disk.replace(Segment.indexName(segment.first()), segment.index().encode());
+        } catch (NoSpaceException e) {
+            return;
+        }
+        unsealed.remove(segment.first());
+    }
+
+    /**
+     * Writes every entry from this offset again that is not known to be forced. An earlier process may have failed to
+     * force it: the system then treats it as written, and would report success for the next force.
+     */
+    void writeAgain(long from) throws IOException, DamagedRecordException {
         for (Segment segment : unsealed.values()) {
-            segment.rewrite(from);
+            segment.writeAgain(from);
         }
     }
 
@@ -133,6 +183,15 @@ final class Segments {
             last = segments.lowerEntry(last.first()).getValue();
         }
         return new Truncation(disk, this, removed, last, last.placeOf(newEnd));
+    }
+
+    /** Removes the entries from an offset, if there are any; durable on return. Only for segments without readers. */
+    void truncate(long maxEnd) throws IOException, DamagedRecordException {
+        if (end() > maxEnd) {
+            Truncation truncation = truncation(maxEnd);
+            truncation.forget();
+            truncation.apply();
+        }
     }
 
     /** Removes the last segments in memory, and makes the one before them active. Files are unchanged. */
@@ -219,9 +278,5 @@ final class Segments {
         while (!segments.isEmpty()) {
             segments.pollLastEntry().getValue().close();
         }
-    }
-
-    private void seal(Segment segment) {
-        unsealed.remove(segment.first());
     }
 }

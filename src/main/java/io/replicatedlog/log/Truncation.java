@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A planned truncation of a log. Its steps must run under both {@link LogLocks}. */
+/** A planned truncation of a log. The {@link SegmentedLog} excludes appends and forces during its steps. */
 final class Truncation {
 
     private static final int COPY_BYTES = 1024 * 1024;

@@ -63,7 +63,7 @@ class SegmentedLogTrimTest {
             try (SegmentedLog opened = new SegmentedLog(failing, LIMITS)) {
                 assertThat(messages(opened)).as("after %d calls", calls).isEqualTo(kept);
                 opened.erase();
-                assertThat(failing.list()).doesNotContain(Erasure.NAME, Segment.name(start - 1));
+                assertThat(failing.list()).doesNotContain(SegmentRewrite.ERASING, Segment.name(start - 1));
             }
         }
 
