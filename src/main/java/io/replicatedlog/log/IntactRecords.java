@@ -21,7 +21,7 @@ final class IntactRecords {
     }
 
     /**
-     * As {@link Log#readIntact}.
+     * Reads entries up to the next damaged one; none unless the first one is intact and follows an entry of this epoch.
      *
      * @throws StorageException if the start of the log is damaged
      */

@@ -101,7 +101,7 @@ public final class RecordFormat {
      *
      * @throws IllegalArgumentException if the label is longer than {@link #MAX_LABEL_BYTES}
      */
-    static void encode(
+    public static void encode(
             ByteBuffer into, long offset, long epoch, long timestamp, int group, byte[] label, byte[] message) {
         int position = into.position();
         int size = size(label, message);
@@ -168,7 +168,7 @@ public final class RecordFormat {
     }
 
     /** The size in bytes of a verified record. */
-    static int size(ByteBuffer buffer, int position) {
+    public static int size(ByteBuffer buffer, int position) {
         return LENGTH_BYTES + buffer.getInt(position);
     }
 
@@ -177,11 +177,13 @@ public final class RecordFormat {
         return size(buffer, position) - HEADER_BYTES - labelLength(buffer, position);
     }
 
-    static long offset(ByteBuffer buffer, int position) {
+    /** The offset in the header at {@code position}; not verified. */
+    public static long offset(ByteBuffer buffer, int position) {
         return buffer.getLong(position + 8);
     }
 
-    static long epoch(ByteBuffer buffer, int position) {
+    /** The epoch in the header at {@code position}; not verified. */
+    public static long epoch(ByteBuffer buffer, int position) {
         return buffer.getLong(position + 16);
     }
 

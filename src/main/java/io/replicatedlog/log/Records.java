@@ -19,15 +19,19 @@ public final class Records implements Iterable<Entry> {
     private final int[] positions;
     private final long first;
 
-    /**
-     * Wraps verified records.
-     *
-     * @param positions of the records in {@code bytes}, in order
-     */
-    Records(ByteBuffer bytes, int[] positions, long first) {
+    private Records(ByteBuffer bytes, int[] positions, long first) {
         this.bytes = bytes;
         this.positions = positions;
         this.first = first;
+    }
+
+    /**
+     * Wraps records that the caller has verified; checks and copies nothing. Use {@link #parse} for all other bytes.
+     *
+     * @param positions of the records in {@code bytes}, in order
+     */
+    public static Records ofVerified(ByteBuffer bytes, int[] positions, long first) {
+        return new Records(bytes, positions, first);
     }
 
     /** An empty sequence at {@code first}. */
@@ -98,7 +102,7 @@ public final class Records implements Iterable<Entry> {
      * @param labels of the entries, as {@link RecordFormat#label}
      * @param messages UTF-8; copied
      */
-    static Records encode(long first, long epoch, long timestamp, List<byte[]> labels, List<byte[]> messages) {
+    public static Records encode(long first, long epoch, long timestamp, List<byte[]> labels, List<byte[]> messages) {
         int[] positions = new int[messages.size()];
         int size = 0;
         for (int i = 0; i < positions.length; i++) {
@@ -127,7 +131,7 @@ public final class Records implements Iterable<Entry> {
     }
 
     /** Joins consecutive sequences from {@code first}; a single one is not copied. */
-    static Records concat(long first, List<Records> runs) {
+    public static Records concat(long first, List<Records> runs) {
         if (runs.size() == 1) {
             return runs.get(0);
         }
@@ -208,12 +212,12 @@ public final class Records implements Iterable<Entry> {
     }
 
     /** The greatest boundary up to {@code offset}, which must be after the first record of this sequence. */
-    long appendBoundaryAtOrBefore(long offset) {
+    public long appendBoundaryAtOrBefore(long offset) {
         return RecordFormat.appendBoundaryAtOrBefore(bytes, position(offset - 1));
     }
 
     /** The size in bytes of the record at {@code offset}, which must be in this sequence. */
-    int sizeAt(long offset) {
+    public int sizeAt(long offset) {
         return RecordFormat.size(bytes, position(offset));
     }
 

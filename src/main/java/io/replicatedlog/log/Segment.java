@@ -147,7 +147,7 @@ final class Segment implements Closeable {
     }
 
     /**
-     * As {@link Log#read}, up to the end of the segment.
+     * Reads and verifies at least one record, within the limits of {@link Log#read} and up to the end of the segment.
      *
      * @param from within the segment
      * @throws DamagedRecordException if a record is damaged
@@ -243,7 +243,7 @@ final class Segment implements Closeable {
                 positions[count++] = position - first;
                 next();
             }
-            return new Records(bytes.slice(first, position - first), Arrays.copyOf(positions, count), from);
+            return Records.ofVerified(bytes.slice(first, position - first), Arrays.copyOf(positions, count), from);
         }
 
         /** The number of bytes that the run needs to include the next record. */

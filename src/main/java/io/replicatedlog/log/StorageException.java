@@ -50,7 +50,7 @@ public final class StorageException extends ReplicatedLogException {
      *
      * @param segment its first offset
      */
-    static StorageException damaged(String what, long segment) {
+    public static StorageException damaged(String what, long segment) {
         return new StorageException(what, Kind.DAMAGED, segment, null);
     }
 

@@ -5,12 +5,12 @@ import org.junit.jupiter.api.Nested;
 class InMemoryLogTest extends LogContract {
 
     @Override
-    Log create() {
+    protected Log create() {
         return new InMemoryLog(Long.MAX_VALUE);
     }
 
     @Override
-    Log createSmall() {
+    protected Log createSmall() {
         return new InMemoryLog(100_000);
     }
 
@@ -18,7 +18,7 @@ class InMemoryLogTest extends LogContract {
     class StartTest extends LogStartContract {
 
         @Override
-        Log create() {
+        protected Log create() {
             return InMemoryLogTest.this.create();
         }
     }
@@ -27,12 +27,12 @@ class InMemoryLogTest extends LogContract {
     class ModelTest extends LogModelContract {
 
         @Override
-        Log create() {
+        protected Log create() {
             return InMemoryLogTest.this.create();
         }
 
         @Override
-        Log reopen(Log log) {
+        protected Log reopen(Log log) {
             return log;
         }
     }
@@ -41,7 +41,7 @@ class InMemoryLogTest extends LogContract {
     class ConcurrencyTest extends LogConcurrencyContract {
 
         @Override
-        Log create() {
+        protected Log create() {
             return InMemoryLogTest.this.create();
         }
     }

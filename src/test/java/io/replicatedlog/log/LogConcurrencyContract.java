@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests a {@link Log} with many threads. Each implementation has a subclass. */
-abstract class LogConcurrencyContract {
+public abstract class LogConcurrencyContract {
 
     private static final int WRITERS = 4;
     private static final int READERS = 3;
     private static final int ENTRIES_EACH = 1_000;
 
     /** Creates an empty log that is large enough for all entries of these tests. */
-    abstract Log create() throws IOException;
+    protected abstract Log create() throws IOException;
 
     @Test
     @Timeout(60)

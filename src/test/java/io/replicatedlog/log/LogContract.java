@@ -19,17 +19,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The contract of {@link Log}, except for its start ({@link LogStartContract}). Each implementation has a subclass. */
-abstract class LogContract {
+public abstract class LogContract {
 
     private static final int NO_LIMIT = Integer.MAX_VALUE;
 
     private Log log;
 
     /** Creates an empty log that is large enough for all entries of these tests. */
-    abstract Log create() throws IOException;
+    protected abstract Log create() throws IOException;
 
     /** Creates an empty log for at least ten and less than a thousand messages of 1,000 bytes. */
-    abstract Log createSmall() throws IOException;
+    protected abstract Log createSmall() throws IOException;
 
     @BeforeEach
     void open() throws IOException {

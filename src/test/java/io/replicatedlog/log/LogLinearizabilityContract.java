@@ -12,11 +12,11 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Checks that concurrent operations on a log have the same results as in some sequential order. */
 @Param(name = "offset", gen = IntGen.class, conf = "0:3")
 @Isolated("Lincheck instruments the classes of this process")
-abstract class LogLinearizabilityContract {
+public abstract class LogLinearizabilityContract {
 
-    final Log log;
+    protected final Log log;
 
-    LogLinearizabilityContract(Log log) {
+    protected LogLinearizabilityContract(Log log) {
         this.log = log;
     }
 
@@ -31,7 +31,7 @@ abstract class LogLinearizabilityContract {
     }
 
     /** The strategy that chooses interleavings. */
-    Options<?, ?> strategy() {
+    protected Options<?, ?> strategy() {
         return new ModelCheckingOptions();
     }
 

@@ -14,16 +14,16 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Runs random steps on a {@link Log} and on a plain list, and compares them. Each implementation has a subclass. */
-abstract class LogModelContract {
+public abstract class LogModelContract {
 
     private static final int SEQUENCES = 200;
     private static final int STEPS = 300;
 
     /** Creates an empty log that is large enough for all entries of these tests. */
-    abstract Log create() throws IOException;
+    protected abstract Log create() throws IOException;
 
     /** Returns the log after a restart of its process; for a log that is not persistent, the log itself. */
-    abstract Log reopen(Log log) throws IOException;
+    protected abstract Log reopen(Log log) throws IOException;
 
     @Test
     void shouldBehaveLikeAList() {

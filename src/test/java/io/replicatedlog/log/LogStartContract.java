@@ -14,12 +14,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The contract of a {@link Log} that is trimmed or reset. Each implementation has a subclass. */
-abstract class LogStartContract {
+public abstract class LogStartContract {
 
     private Log log;
 
     /** Creates an empty log that is large enough for all entries of these tests. */
-    abstract Log create() throws IOException;
+    protected abstract Log create() throws IOException;
 
     @BeforeEach
     void open() throws IOException {

@@ -19,7 +19,7 @@ public class SegmentedLogLinearizabilityTest extends LogLinearizabilityContract 
 
     /** Uses real threads, because the model checker does not finish with this many nested locks. */
     @Override
-    Options<?, ?> strategy() {
+    protected Options<?, ?> strategy() {
         return new StressOptions();
     }
 

@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 class SegmentedLogTest extends LogContract {
 
     @Override
-    Log create() throws IOException {
+    protected Log create() throws IOException {
         return new SegmentedLog(new SimulatedDisk(), new SegmentedLog.Limits(1_000, 0));
     }
 
     @Override
-    Log createSmall() throws IOException {
+    protected Log createSmall() throws IOException {
         return new SegmentedLog(new SimulatedDisk(100_000), new SegmentedLog.Limits(10_000, 1_000));
     }
 
@@ -49,7 +49,7 @@ class SegmentedLogTest extends LogContract {
     class StartTest extends LogStartContract {
 
         @Override
-        Log create() throws IOException {
+        protected Log create() throws IOException {
             return SegmentedLogTest.this.create();
         }
     }
@@ -60,13 +60,13 @@ class SegmentedLogTest extends LogContract {
         private final Map<Log, SimulatedDisk> disks = new HashMap<>();
 
         @Override
-        Log create() throws IOException {
+        protected Log create() throws IOException {
             return open(new SimulatedDisk());
         }
 
         /** Sometimes ends the process without closing its files. */
         @Override
-        Log reopen(Log log) throws IOException {
+        protected Log reopen(Log log) throws IOException {
             if (log.end() % 2 == 0) {
                 ((SegmentedLog) log).close();
             }
@@ -87,7 +87,7 @@ class SegmentedLogTest extends LogContract {
         private Path directory;
 
         @Override
-        Log create() throws IOException {
+        protected Log create() throws IOException {
             return new SegmentedLog(new DirectoryDisk(directory), new SegmentedLog.Limits(20_000, 0));
         }
     }
