@@ -14,7 +14,7 @@ import java.util.function.IntConsumer;
  */
 final class Segment implements Closeable {
 
-    private static final int REWRITE_BYTES = 1024 * 1024;
+    private static final int WRITE_AGAIN_BYTES = 1024 * 1024;
 
     private final long first;
     private final DiskFile file;
@@ -91,9 +91,9 @@ final class Segment implements Closeable {
     }
 
     /** Writes the entries from this offset again, unchanged. */
-    void rewrite(long from) throws IOException, DamagedRecordException {
+    void writeAgain(long from) throws IOException, DamagedRecordException {
         for (long next = Math.max(first, from); next < end(); ) {
-            Records some = read(next, Integer.MAX_VALUE, REWRITE_BYTES);
+            Records some = read(next, Integer.MAX_VALUE, WRITE_AGAIN_BYTES);
             file.write(placeOf(next).position(), some.bytes());
             next = some.end();
         }
@@ -147,7 +147,7 @@ final class Segment implements Closeable {
     }
 
     /**
-     * As {@link Log#read}, up to the end of the segment.
+     * Reads and verifies at least one record, within the limits of {@link Log#read} and up to the end of the segment.
      *
      * @param from within the segment
      * @throws DamagedRecordException if a record is damaged
@@ -243,7 +243,7 @@ final class Segment implements Closeable {
                 positions[count++] = position - first;
                 next();
             }
-            return new Records(bytes.slice(first, position - first), Arrays.copyOf(positions, count), from);
+            return Records.ofVerified(bytes.slice(first, position - first), Arrays.copyOf(positions, count), from);
         }
 
         /** The number of bytes that the run needs to include the next record. */
