@@ -18,7 +18,6 @@ import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.primary.IdempotencyWindow;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PendingReads;
-import io.replicatedlog.primary.PrimaryAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.ReplicationProgress;
@@ -477,8 +476,8 @@ public final class ReplicatedLogNode {
      * to {@link PrimaryLog}, which completes the outcome.
      *
      * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
-     * @return as {@link PrimaryAppends#append}
-     * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryAppends#append}; nothing was stored
+     * @return as {@link PrimaryLog#append}
+     * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
      */
     public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
         return intake.take(request -> request.append(append, timeoutMs));
@@ -510,7 +509,7 @@ public final class ReplicatedLogNode {
 
     /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed. */
     private void followCommitted() {
-        primaryLog.appends().followKeys();
+        primaryLog.followKeys();
         streams.follow();
     }
 

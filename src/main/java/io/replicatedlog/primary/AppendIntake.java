@@ -1,14 +1,16 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.primary.AppendRefusedException.Reason;
+import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
- * The way of a request into the log: its appends get their offsets, then the disk and the replicators are woken once.
- * Thread-safe.
+ * The way of a request into the primary's log; {@link #take} has the steps. Thread-safe.
  *
  * @param maxWaitMs the longest wait of an append for its write concern
  * @param moved run when readers may see more entries
@@ -23,30 +25,84 @@ public record AppendIntake(
         int maxWaitMs,
         Runnable moved) {
 
-    /** Accepts the appends of one request, as an {@link AppendSequence}. */
-    public interface Request {
-
-        /** @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum */
-        AcceptedAppend append(Append append, OptionalInt timeoutMs);
-    }
-
     /**
-     * Runs the appends of one request.
+     * Runs the appends of one request. Their outcomes complete later, when {@link PrimaryLog#force} and
+     * {@link PrimaryLog#acknowledge} have counted enough nodes.
      *
      * @throws AppendRefusedException if the log is read-only; nothing was stored
      */
     public <T> T take(Function<Request, T> appends) {
+        // Check that the log is writable.
         readOnlyMode.reason().ifPresent(reason -> {
             throw new AppendRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
-        AppendSequence sequence = new AppendSequence(primary.appends());
-        long nowMs = clock.nowMs();
-        T accepted = appends.apply((append, timeoutMs) ->
-                sequence.append(append, nowMs + Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs)));
+
+        // For each append: check, append and register the waiter, under the monitor of the PrimaryLog.
+        T accepted = appends.apply(new Request(clock.nowMs()));
+
+        // Send to the secondaries and force the disk, in parallel. This happens once, so that the appends of a request
+        // can share one batch and one force.
         replication.appended();
         groupCommit.appended();
         moved.run(); // a log in memory needs no force
+
+        // End the waits at their deadlines.
         deadlines.schedule();
         return accepted;
+    }
+
+    /**
+     * Accepts the independent appends of one request, in order. A final refusal concerns one append only. After any
+     * other failure the client repeats that append, so all later ones are skipped: none may overtake it. For the same
+     * reason all of them are accepted in one epoch, because an append of an earlier epoch may be lost.
+     *
+     * <p>Not thread-safe.
+     */
+    public final class Request {
+
+        /** All time-outs count from this time, on the monotonic clock. */
+        private final long startMs;
+
+        /** The epoch of the accepted appends; empty before the first one. */
+        private Optional<Epoch> epoch = Optional.empty();
+
+        /** Set once an append has failed that the client will repeat. */
+        private boolean isStopped;
+
+        private Request(long startMs) {
+            this.startMs = startMs;
+        }
+
+        /**
+         * Accepts the next append. {@link PrimaryLog#append(Append, long)} lists the refusals.
+         *
+         * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
+         * @throws AppendRefusedException also if an earlier append must be repeated first
+         */
+        public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
+            if (isStopped) {
+                throw new AppendRefusedException(
+                        Reason.SKIPPED,
+                        "An earlier append of this request has failed for now; send both again, in the same order");
+            }
+            long deadlineMs = startMs + Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs);
+            try {
+                AcceptedAppend accepted = primary.append(append, deadlineMs, epoch);
+                epoch = Optional.of(accepted.epoch());
+                return accepted;
+            } catch (RuntimeException e) {
+                isStopped = !isFinal(e);
+                throw e;
+            }
+        }
+    }
+
+    /** Returns whether a client gives an append up after this failure, and does not repeat it. */
+    private static boolean isFinal(RuntimeException failure) {
+        return failure instanceof AppendRefusedException refused
+                ? refused.reason().isFinal()
+                : failure instanceof EndMovedException
+                        || failure instanceof StreamMovedException
+                        || failure instanceof OtherLogException;
     }
 }

@@ -1,7 +1,12 @@
 package io.replicatedlog.primary;
 
+import static java.util.logging.Level.FINE;
+
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
@@ -10,22 +15,32 @@ import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotConfirmedException;
+import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.NamedStreams;
 import java.net.URI;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
+import java.util.logging.Logger;
+import java.util.stream.IntStream;
 
 /**
- * The primary's log: its epoch, and the nodes that hold its entries. {@link #appends}, {@link #reads}, {@link #trims} and
- * {@link #membership} are the things that can be done in an epoch.
+ * The log as the primary uses it. The sections of this class are appends, replication, linearizable reads, trims,
+ * members and epochs.
  *
  * <p>An epoch starts, is established once enough secondaries follow it, and ends. Only an established epoch accepts
  * appends, and only then does this node surely hold everything that was acknowledged.
@@ -36,22 +51,12 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class PrimaryLog {
 
+    private static final Logger LOG = Logger.getLogger(PrimaryLog.class.getName());
+
     private final Log log;
-    private final PendingAppends pending;
-
-    /** Guarded by the monitor. */
-    private final PendingReads reads;
-
     private final IdentityStore identity;
-    private final Commitment commitment;
     private final Settings settings;
-
-    private final BatchReader batches;
-    private final StreamTails tails;
-    private final PrimaryAppends appends;
-    private final PrimaryReads linearizable;
-    private final PrimaryTrims trims;
-    private final PrimaryMembers membership;
+    private final Clock clock;
 
     /**
      * {@code null} while this node has no epoch. Changes only under the monitor, and after the log was cleared: a
@@ -59,17 +64,35 @@ public final class PrimaryLog {
      */
     private volatile PrimaryEpoch current;
 
-    /**
-     * Held while an epoch starts or its members change, both of which force the disk. Appends, acknowledgements and
-     * status requests never take it.
-     */
-    private final ReentrantLock changing = new ReentrantLock();
+    /** The waiting appends, and the offset that each node has acknowledged in the present epoch. */
+    private final PendingAppends pending;
 
-    /** Guarded by the monitor. */
+    /** The committed offset. It never falls, and never splits an append. Raised under the monitor. */
+    private final Commitment commitment;
+
+    /** The idempotency keys of the last entries. A key is looked up and added under the monitor, so it is used once. */
+    private final IdempotencyWindow window;
+
+    /** Fills the {@link #window} from the log, without the monitor. */
+    private final KeyReader keys;
+
+    /** The last offset of each stream, with uncommitted entries. Checked and changed under the monitor. */
+    private final StreamTails tails;
+
+    /** The waiting linearizable reads. Guarded by the monitor. */
+    private final PendingReads reads;
+
+    /** The rounds of calls that confirm reads and refills. Guarded by the monitor. */
     private final AckRounds rounds = new AckRounds();
 
-    /** Guarded by the monitor. */
+    /** Set when the node stops; no append or read is accepted afterwards. Guarded by the monitor. */
     private boolean closed;
+
+    /**
+     * Held while an epoch starts, its members change or the log is trimmed, all of which force the disk. Taken before
+     * the monitor. Appends, acknowledgements and status requests never take it.
+     */
+    private final ReentrantLock changing = new ReentrantLock();
 
     /**
      * Immutable settings.
@@ -111,28 +134,504 @@ public final class PrimaryLog {
         this.commitment = new Commitment(pending.held(), committed);
         this.settings = settings;
         this.tails = new StreamTails(streams, settings.maxStreams());
-        this.batches = new BatchReader(log, identity, settings.url(), pending.held(), commitment, rounds);
-        this.appends = new PrimaryAppends(this, log, identity, pending, commitment, tails, settings, clock, background);
-        this.linearizable = new PrimaryReads(this, reads, rounds, commitment, clock);
-        this.trims = new PrimaryTrims(this, log, commitment, tails, changing);
-        this.membership = new PrimaryMembers(this, identity, pending, commitment, rounds, changing);
+        this.clock = clock;
+        this.window = new IdempotencyWindow(settings.keys());
+        this.keys = new KeyReader(log, window, clock, background);
     }
 
-    public PrimaryAppends appends() {
-        return appends;
+    /** For callers in the package {@code election}. */
+    public PrimaryLog appends() {
+        return this;
     }
 
-    public PrimaryReads reads() {
-        return linearizable;
+    /** For callers in the package {@code election}. */
+    public PrimaryLog reads() {
+        return this;
     }
 
-    public PrimaryTrims trims() {
-        return trims;
+    /** For callers in the package {@code election}. */
+    public PrimaryLog membership() {
+        return this;
     }
 
-    public PrimaryMembers membership() {
-        return membership;
+    // --- Appends
+
+    /**
+     * Appends entries at consecutive offsets, all of them or none, and waits until enough nodes hold them. If the key
+     * is known, this stores nothing and waits for the entries of the first append instead, whose condition on the end
+     * was met then. The caller wakes the disk and the replicators; see {@link AppendIntake#take}.
+     *
+     * @param deadlineMs when to stop waiting, on the clock of {@link PendingAppends#expire}
+     * @return the append, with the outcome of the last of the entries
+     * @throws AppendRefusedException if too many appends are waiting, no epoch is established, this log is closed, the
+     *     key was used for other messages or may have been forgotten, or the keys of earlier epochs have not been read
+     *     yet; nothing was stored
+     * @throws OtherLogException if the client expects another log; nothing was stored
+     * @throws EndMovedException if the log does not end where the client expected; nothing was stored
+     * @throws StreamMovedException if a stream has entries that the client did not expect; nothing was stored
+     * @throws io.replicatedlog.log.LogFullException if the disk is full; nothing was stored
+     * @throws io.replicatedlog.log.StorageException if the storage has failed; its message says whether entries may be
+     *     stored
+     */
+    public AcceptedAppend append(Append append, long deadlineMs) {
+        return append(append, deadlineMs, Optional.empty());
     }
+
+    /** @param only the epoch in which the append must be accepted; empty for any */
+    AcceptedAppend append(Append append, long deadlineMs, Optional<Epoch> only) {
+        if (!append.key().isEmpty()) {
+            keys.prepare(append.key());
+        }
+        try {
+            return lookUpAndAccept(append, deadlineMs, only);
+        } catch (AppendRefusedException e) {
+            if (e.reason() != Reason.TOO_MANY_STREAMS) {
+                throw e;
+            }
+            tails.forgetTrimmed();
+            return lookUpAndAccept(append, deadlineMs, only);
+        }
+    }
+
+    /** Asks the index of streams without the monitor, because the index may wait for the disk. */
+    private AcceptedAppend lookUpAndAccept(Append append, long deadlineMs, Optional<Epoch> only) {
+        StreamTails.Lookup streams = tails.lookUp(append.streams());
+        synchronized (this) {
+            if (!tails.isOutdated(streams)) {
+                return accept(append, streams, deadlineMs, only);
+            }
+        }
+        return tails.pinned(() -> lookUpAndAccept(append, deadlineMs, only));
+    }
+
+    /** The steps of an append. Called under the monitor, so a condition still holds when the entries are written. */
+    private AcceptedAppend accept(Append append, StreamTails.Lookup streams, long deadlineMs, Optional<Epoch> only) {
+        // Check that this node accepts the append.
+        requireAccepting(append, only);
+        Epoch epoch = current.id();
+        WriteQuorum w = append.w();
+
+        // Check the key before the conditions. An append that expected the end 7 has itself moved the end to 8, and
+        // its repetition must succeed.
+        long nowMs = clock.nowMs();
+        boolean hasKey = !append.key().isEmpty();
+        Optional<IdempotencyWindow.Known> earlier = hasKey ? window.find(append, log.end(), nowMs) : Optional.empty();
+        if (earlier.isPresent()) {
+            IdempotencyWindow.Known known = earlier.get();
+            return new AcceptedAppend(epoch, known.timestamp(), pending.await(known.last(), w, deadlineMs));
+        }
+
+        // Check the client's conditions.
+        if (!append.expectedEnds().isEmpty() && !append.expectedEnds().contains(log.end())) {
+            throw new EndMovedException(append.expectedEnds(), log.end());
+        }
+        tails.check(append.streams(), streams, log.start(), log.end());
+
+        // Append. The entries are not durable yet, unless the log is in memory.
+        long timestamp = clock.wallClockMs();
+        long first = log.append(epoch.number(), timestamp, labels(append, streams), append.messages());
+        long last = first + append.messages().size() - 1;
+        tails.appended(append.streams(), streams, first);
+        if (hasKey) {
+            window.add(append, first, timestamp, nowMs);
+        }
+        commitment.appended(first, last + 1);
+        current.traced().add(last, append.trace());
+        countDurable();
+
+        // Register the waiter. The methods force() and acknowledge() complete it once w nodes hold the last entry.
+        return new AcceptedAppend(epoch, timestamp, pending.await(last, w, deadlineMs));
+    }
+
+    private void requireAccepting(Append append, Optional<Epoch> only) {
+        if (closed) {
+            throw new AppendRefusedException(Reason.STOPPING, "This node is stopping; try again in a moment");
+        }
+        requireEstablished();
+        WriteQuorum w = append.w();
+        if (pending.size(w) >= settings.maxWaiting()) {
+            throw new AppendRefusedException(
+                    Reason.TOO_MANY_WAITING,
+                    "The limit of " + settings.maxWaiting() + " appends that wait for " + w.nodes()
+                            + " nodes is reached (replicatedlog.max-waiting-appends); try again later or with a"
+                            + " lower w");
+        }
+        Epoch epoch = current.id();
+        if (!only.orElse(epoch).equals(epoch)) {
+            throw new AppendRefusedException(Reason.READ_ONLY, "The epoch ended during this request; try again");
+        }
+        UUID logId = epoch.logId();
+        if (!append.logId().orElse(logId).equals(logId)) {
+            throw new OtherLogException(append.logId().orElseThrow(), logId);
+        }
+    }
+
+    /** The label of each record: the key, the stream, and the previous entry of that stream. */
+    private List<byte[]> labels(Append append, StreamTails.Lookup streams) {
+        List<String> names = append.streams().names();
+        if (names.isEmpty()) {
+            return Collections.nCopies(append.messages().size(), RecordFormat.label(append.key(), ""));
+        }
+        List<Long> previous = identity.load().recordVersion() > 1
+                ? tails.previous(append.streams(), streams, log.start(), log.end())
+                : Collections.nCopies(names.size(), RecordFormat.UNKNOWN_PREVIOUS);
+        return IntStream.range(0, names.size())
+                .mapToObj(i -> RecordFormat.label(append.key(), names.get(i), previous.get(i)))
+                .toList();
+    }
+
+    /**
+     * Makes all appended entries durable, and counts this node among those that hold them.
+     *
+     * @throws io.replicatedlog.log.StorageException if that failed
+     */
+    public void force() {
+        log.force();
+        synchronized (this) {
+            if (current != null) {
+                countDurable();
+            }
+        }
+    }
+
+    /** Counts this node among those that hold its durable entries. Called under the monitor. */
+    private void countDurable() {
+        pending.forced(log.durable());
+        commitment.advance(); // no effect until the epoch is established
+    }
+
+    /**
+     * On a secondary, reads the idempotency keys of committed entries, so that few are left to read when this node
+     * becomes the primary. Call it regularly.
+     */
+    public void followKeys() {
+        long incarnation = log.incarnation();
+        long end = log.end(); // read first: the committed offset of an earlier log may be higher
+        long committed = Math.min(end, commitment.offset());
+        synchronized (this) {
+            if (current == null) {
+                window.require(log.start(), committed, incarnation);
+            }
+        }
+        keys.wake();
+    }
+
+    // --- Replication
+
+    /**
+     * Reads the batch of a replicate call.
+     *
+     * @return {@code null} if the epoch has ended since the call was planned, or the log has lost the entry before
+     */
+    public Batch read(Member secondary, ReplicationProgress.Call call) {
+        PrimaryEpoch epoch = current;
+        if (epoch == null) {
+            return null;
+        }
+
+        // Read without the monitor, because the disk may be slow.
+        long logStart = log.start();
+        long from = Math.max(call.from(), logStart); // a secondary without the trimmed entries starts there
+        OptionalLong previousEpoch = from == 0 ? OptionalLong.of(0) : log.epochAt(from - 1);
+        Records records =
+                call.maxEntries() == 0 ? Records.empty(from) : log.read(from, call.maxEntries(), call.maxBytes());
+        UUID node = identity.load().node();
+
+        synchronized (this) {
+            if (epoch != current || previousEpoch.isEmpty()) {
+                return null;
+            }
+            boolean isTrusted = epoch.election().isTrusted();
+            // Only a complete primary confirms refills; an established epoch makes it complete.
+            long confirmedRefill =
+                    epoch.isEstablished() || isTrusted ? rounds.confirmedRefill(secondary, isTrusted) : 0;
+            // A secondary that stopped following or was emptied receives the members again.
+            boolean knowsMembers = epoch.hasStoredMembers(secondary) && isFollowedBy(secondary);
+            return new Batch(
+                    epoch.id(),
+                    previousEpoch.getAsLong(),
+                    commitment.offset(),
+                    epoch.start(),
+                    log.end(),
+                    logStart,
+                    acknowledged(epoch),
+                    confirmedRefill,
+                    node,
+                    settings.url(),
+                    knowsMembers ? Optional.empty() : Optional.of(epoch.members()),
+                    identity.load().recordVersion(), // read after the records
+                    records);
+        }
+    }
+
+    /**
+     * By node id, the acknowledged offset, rounded down to a whole append, because a candidate truncates an incomplete
+     * one.
+     */
+    private Map<UUID, Long> acknowledged(PrimaryEpoch epoch) {
+        Map<UUID, Long> ends = new HashMap<>();
+        epoch.nodes().forEach((member, node) -> ends.put(node, commitment.appendBoundaryAtOrBefore(held(member))));
+        return ends;
+    }
+
+    /** The traces of the appends whose last entry is in the batch. Traces from before a restart are lost. */
+    public synchronized List<SpanContext> traces(Batch batch) {
+        return isCurrent(batch.currentEpoch())
+                ? current.traced().in(batch.records().first(), batch.records().end())
+                : List.of();
+    }
+
+    /** The round of the calls that are sent now. Pass it to {@link #acknowledge} with the answer of such a call. */
+    public long round() {
+        return rounds.current();
+    }
+
+    /**
+     * Records the acknowledgement of a secondary that follows the epoch.
+     *
+     * @param answered the epoch of the call; an answer to another epoch is ignored
+     * @param round of the call
+     * @return the offset that the secondary had acknowledged before
+     */
+    public synchronized long acknowledge(Member secondary, Epoch answered, long round, Acknowledgement answer) {
+        if (!isCurrent(answered)) {
+            return pending.held().of(secondary);
+        }
+        rounds.answered(secondary, round, answer);
+        current.acknowledged(secondary, answer);
+        long before = pending.acknowledge(secondary, answer.end(), answer.isComplete());
+        commitment.advance();
+        reads.advance(rounds);
+        return before;
+    }
+
+    /**
+     * Lowers the acknowledged offset of a secondary whose log differs from this one from {@code end} on.
+     *
+     * @param answered the epoch of the call; an answer to another epoch is ignored
+     */
+    public synchronized void differs(Member secondary, Epoch answered, long end) {
+        if (isCurrent(answered) && end < pending.held().of(secondary)) {
+            pending.acknowledge(secondary, end, pending.held().counts(secondary));
+        }
+    }
+
+    /** The offset to try next for a secondary whose log does not match before a call's first entry. */
+    public long stepBack(ReplicationProgress.Call call, MismatchException differs) {
+        return log.stepBack(Math.min(differs.end(), call.from() - 1), differs.epoch());
+    }
+
+    /** Excludes a secondary that refused to follow this epoch. */
+    public synchronized void refused(Member secondary, Epoch by) {
+        if (isCurrent(by)) {
+            rounds.forget(secondary);
+            pending.refused(secondary);
+        }
+    }
+
+    /** The offset that a secondary has acknowledged in this epoch. */
+    public long held(Member secondary) {
+        return pending.held().of(secondary);
+    }
+
+    /** Returns whether a secondary follows the epoch and counts, according to its last answer. */
+    public boolean isFollowedBy(Member secondary) {
+        return pending.held().counts(secondary);
+    }
+
+    /**
+     * Raises the version of new records once every member and learner has said in this epoch that it reads that
+     * version. The primary stores the version before it uses it, and so does each secondary; the version never falls.
+     * May force the disk: call it without a lock, after each acknowledgement.
+     */
+    void upgradeRecords() {
+        int highest = settings.recordVersion();
+        if (identity.load().recordVersion() >= highest) {
+            return;
+        }
+        synchronized (this) {
+            if (!isEstablished() || !current.isReadByAll(highest)) {
+                return;
+            }
+        }
+        try {
+            identity.update(before -> before.withRecords(highest));
+            LOG.info("All members read records of version " + highest + "; the log uses that version from now on");
+        } catch (StorageException e) {
+            LOG.log(FINE, "Cannot store the version of records; the next acknowledgement tries again", e);
+        }
+    }
+
+    /**
+     * Stores the committed offset for the next start. Call it regularly, and before the node stops.
+     *
+     * @throws io.replicatedlog.log.StorageException if that failed
+     */
+    public void noteCommitted() {
+        PrimaryEpoch epoch = current;
+        if (epoch != null) {
+            long known = commitment.offset();
+            identity.update(before -> before.isOf(epoch.id()) ? before.committed(known) : before);
+        }
+    }
+
+    // --- Linearizable reads
+
+    /**
+     * Finds the offset that a linearizable read must include: the present committed offset, once a majority has
+     * answered calls that are sent from now on. This is the ReadIndex of Raft.
+     *
+     * @param timeoutMs the longest wait in milliseconds; must be the same for all reads
+     * @return fails with a {@link NotConfirmedException} if the epoch ends, or if {@link #expireReads} finds that the
+     *     time is up
+     * @throws NotConfirmedException if no epoch is established, or this log is closed
+     * @throws io.replicatedlog.reading.TooManyReadersException if the limit of waiting reads is reached
+     */
+    public synchronized CompletionStage<ReadIndex> readIndex(long timeoutMs) {
+        if (closed || !isEstablished()) {
+            throw new NotConfirmedException("This node is not the primary");
+        }
+        CompletionStage<ReadIndex> index =
+                reads.await(new ReadIndex(current.id(), commitment.offset()), rounds, clock.nowMs() + timeoutMs);
+        reads.advance(rounds);
+        return index;
+    }
+
+    /** Ends the wait of every linearizable read whose time is up. */
+    public synchronized void expireReads() {
+        reads.expire(clock.nowMs());
+        reads.advance(rounds);
+    }
+
+    /** Returns whether linearizable reads are waiting. */
+    synchronized boolean hasReads() {
+        return !reads.isEmpty();
+    }
+
+    // --- Trims
+
+    /**
+     * Trims everything below an offset. This is durable here on return; each later batch sends the new start to the
+     * secondaries.
+     *
+     * @param before the new start; at or below the present start, nothing is trimmed
+     * @return the start of the log
+     * @throws NotCommittedException if the offset is above the committed one; nothing was trimmed
+     * @throws AppendRefusedException if no epoch is established; nothing was trimmed
+     * @throws io.replicatedlog.log.LogFullException if the disk has no space to store the new start; nothing was
+     *     trimmed
+     * @throws io.replicatedlog.log.StorageException if that failed
+     */
+    public long trim(long before) {
+        changing.lock(); // keeps another epoch from starting
+        try {
+            requireEstablished();
+            long committed = commitment.offset(); // never falls, also under the next primary
+            if (before > committed) {
+                throw new NotCommittedException(committed, "be trimmed up to offset " + before);
+            }
+            tails.beforeTrim();
+            log.trim(before);
+            return log.start();
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    // --- Members
+
+    /** The members of the log; empty without an epoch. */
+    public Optional<Members> members() {
+        return Optional.ofNullable(current).map(PrimaryEpoch::members);
+    }
+
+    /**
+     * Changes the members by one node, if {@link #requireChangeable} allows it now. The new list is stored before it
+     * counts.
+     *
+     * @param change returns the next list for the present one; the same list if there is nothing to change
+     * @return the list that counts now
+     * @throws MembersUnchangedException if the list cannot be changed now; it has not changed
+     * @throws MembersInDoubtException if the epoch ended while the list was stored
+     * @throws io.replicatedlog.log.StorageException if the list could not be stored; whether it counts is known later
+     */
+    public Members change(UnaryOperator<Members> change) {
+        changing.lock();
+        try {
+            PrimaryEpoch epoch;
+            Members next;
+            synchronized (this) {
+                epoch = current;
+                requireChangeable(epoch);
+                next = change.apply(epoch.members());
+            }
+            if (next.equals(epoch.members())) {
+                return next;
+            }
+            Identity now = identity.update(known -> known.isOf(epoch.id()) ? known.changed(next) : known);
+            synchronized (this) {
+                if (!now.members().equals(Optional.of(next))) {
+                    throw new MembersUnchangedException("This node is no longer the primary");
+                }
+                if (epoch != current) {
+                    throw new MembersInDoubtException();
+                }
+                epoch.change(next);
+                rounds.change(epoch.others());
+                pending.change(epoch.others(), List.copyOf(next.learners().keySet()));
+                commitment.advance();
+            }
+            return next;
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /**
+     * The rule for changes of the members. The list changes by one node at a time, and only if a majority of the
+     * present members has stored the present list and holds what is committed in this epoch. So any two lists that can
+     * elect a primary or commit share a node that knows the newer one (Schultz, Dardik and Tripakis, "Design and
+     * Analysis of a Logless Dynamic Reconfiguration Protocol", 2021). With two changes at once, from ABC to ABCDE, the
+     * majorities AB and CDE could each elect a primary. Called under the monitor.
+     *
+     * @param epoch {@code null} if this node is not the primary
+     */
+    private void requireChangeable(PrimaryEpoch epoch) {
+        if (epoch == null || !epoch.isEstablished()) {
+            throw new MembersUnchangedException("This node is not the primary");
+        }
+        if (!epoch.isInstalled()) {
+            throw new MembersUnchangedException("The last change of the members is still in progress: a majority of "
+                    + epoch.members().list() + " has not stored it yet");
+        }
+        if (pending.held().heldByMajority() < commitment.offset()) {
+            throw new MembersUnchangedException("Too few of " + epoch.members().list()
+                    + " hold all committed entries; wait until they have caught up");
+        }
+    }
+
+    /** Returns whether a majority of the members has stored the present list, which completes the last change. */
+    public synchronized boolean isInstalled() {
+        return current != null && current.isInstalled();
+    }
+
+    /** Returns whether a receiver has stored the present list. */
+    synchronized boolean hasStoredMembers(Member receiver) {
+        return current != null && current.hasStoredMembers(receiver);
+    }
+
+    /** The learners that surely hold everything that is committed, and so can become members. */
+    List<Member> caughtUpLearners() {
+        PrimaryEpoch epoch = current;
+        if (epoch == null || !epoch.isEstablished()) {
+            return List.of();
+        }
+        return epoch.members().learners().keySet().stream()
+                .filter(learner -> isFollowedBy(learner) && held(learner) >= commitment.offset())
+                .toList();
+    }
+
+    // --- Epochs
 
     /**
      * Starts an epoch with the present entries of the log, whichever epoch wrote them. They are forced first, because
@@ -157,7 +656,7 @@ public final class PrimaryLog {
         } finally {
             changing.unlock();
         }
-        appends.readKeys();
+        keys.wake();
     }
 
     private Identity started(Identity before, ElectionResult next) {
@@ -182,7 +681,9 @@ public final class PrimaryLog {
         }
         PrimaryEpoch started = new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation);
         Members members = next.members();
-        appends.start(started);
+        // Keys and conditions apply to all entries below the start, whichever epoch wrote them.
+        window.require(log.start(), started.start(), incarnation);
+        tails.start(started.start());
         rounds.start(started.others(), members.version().counter() > 0);
         pending.start(started.others(), List.copyOf(members.learners().keySet()));
         current = started;
@@ -225,11 +726,6 @@ public final class PrimaryLog {
         }
     }
 
-    /** As {@link RecordUpgrade#run}. */
-    void upgradeRecords() {
-        new RecordUpgrade(this, identity, settings.recordVersion()).run();
-    }
-
     /** Returns whether this node has an established epoch. */
     public boolean isEstablished() {
         PrimaryEpoch epoch = current;
@@ -237,20 +733,10 @@ public final class PrimaryLog {
     }
 
     /** @throws AppendRefusedException unless this node has an established epoch */
-    void requireEstablished() {
+    private void requireEstablished() {
         if (!isEstablished()) {
             throw new AppendRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
         }
-    }
-
-    /** The present epoch; {@code null} if there is none. */
-    PrimaryEpoch epoch() {
-        return current;
-    }
-
-    /** Called under the monitor. */
-    boolean isClosed() {
-        return closed;
     }
 
     /**
@@ -291,7 +777,7 @@ public final class PrimaryLog {
     private Runnable clear(String why) {
         current = null;
         commitment.end();
-        appends.end();
+        window.release(commitment.offset()); // the next primary may replace uncommitted entries
         return withReads(pending.fail(new AppendInDoubtException(why)), "This node is no longer the primary");
     }
 
@@ -306,125 +792,6 @@ public final class PrimaryLog {
             waiters.run();
             readers.run();
         };
-    }
-
-    /**
-     * Makes all appended entries durable, and counts this node among those that hold them.
-     *
-     * @throws io.replicatedlog.log.StorageException if that failed
-     */
-    public void force() {
-        log.force();
-        synchronized (this) {
-            if (current != null) {
-                countDurable();
-            }
-        }
-    }
-
-    /** Counts this node among those that hold its durable entries. Called under the monitor. */
-    void countDurable() {
-        pending.forced(log.durable());
-        commitment.advance(); // no effect until the epoch is established
-    }
-
-    /**
-     * The batch of a replicate call.
-     *
-     * @return {@code null} if the epoch has ended since the call was planned
-     */
-    public Batch read(Member secondary, ReplicationProgress.Call call) {
-        PrimaryEpoch epoch = current;
-        if (epoch == null) {
-            return null;
-        }
-        BatchReader.Entries entries = batches.read(call); // without the monitor, because the disk may be slow
-        synchronized (this) {
-            return epoch == current ? batches.complete(entries, epoch, secondary) : null;
-        }
-    }
-
-    /** The traces of the appends whose last entry is in the batch. Traces from before a restart are lost. */
-    public synchronized List<SpanContext> traces(Batch batch) {
-        return isCurrent(batch.currentEpoch())
-                ? current.traced().in(batch.records().first(), batch.records().end())
-                : List.of();
-    }
-
-    /**
-     * Stores the committed offset for the next start. Call it regularly, and before the node stops.
-     *
-     * @throws io.replicatedlog.log.StorageException if that failed
-     */
-    public void noteCommitted() {
-        PrimaryEpoch epoch = current;
-        if (epoch != null) {
-            long known = commitment.offset();
-            identity.update(before -> before.isOf(epoch.id()) ? before.committed(known) : before);
-        }
-    }
-
-    /** The offset to try next for a secondary whose log does not match before a call's first entry. */
-    public long stepBack(ReplicationProgress.Call call, MismatchException differs) {
-        return log.stepBack(Math.min(differs.end(), call.from() - 1), differs.epoch());
-    }
-
-    /** As {@link AckRounds#current}. */
-    public long round() {
-        return rounds.current();
-    }
-
-    /**
-     * Records the acknowledgement of a secondary that follows the epoch.
-     *
-     * @param answered the epoch of the call; an answer to another epoch is ignored
-     * @param round of the call
-     * @return the offset that the secondary had acknowledged before
-     */
-    public synchronized long acknowledge(Member secondary, Epoch answered, long round, Acknowledgement answer) {
-        if (!isCurrent(answered)) {
-            return pending.held().of(secondary);
-        }
-        rounds.answered(secondary, round, answer);
-        current.acknowledged(secondary, answer);
-        long before = pending.acknowledge(secondary, answer.end(), answer.isComplete());
-        commitment.advance();
-        reads.advance(rounds);
-        return before;
-    }
-
-    /**
-     * Lowers the acknowledged offset of a secondary whose log differs from this one from {@code end} on.
-     *
-     * @param answered the epoch of the call; an answer to another epoch is ignored
-     */
-    public synchronized void differs(Member secondary, Epoch answered, long end) {
-        if (isCurrent(answered) && end < pending.held().of(secondary)) {
-            pending.acknowledge(secondary, end, pending.held().counts(secondary));
-        }
-    }
-
-    /** Excludes a secondary that refused to follow this epoch. */
-    public synchronized void refused(Member secondary, Epoch by) {
-        if (isCurrent(by)) {
-            rounds.forget(secondary);
-            pending.refused(secondary);
-        }
-    }
-
-    /** The offset that a secondary has acknowledged in this epoch. */
-    public long held(Member secondary) {
-        return pending.held().of(secondary);
-    }
-
-    /** Returns whether a secondary follows the epoch and counts, according to its last answer. */
-    public boolean isFollowedBy(Member secondary) {
-        return pending.held().counts(secondary);
-    }
-
-    /** The members of the log; empty without an epoch. */
-    public Optional<Members> members() {
-        return Optional.ofNullable(current).map(PrimaryEpoch::members);
     }
 
     /**

@@ -175,12 +175,12 @@ public final class Replication implements SecondaryReplicator.Listener {
     }
 
     /**
-     * Changes the members, as {@link PrimaryMembers#change}. A removed node receives the new list, if it answers.
+     * Changes the members by one node, and updates the replicators. A removed node receives the new list, if it answers.
      *
      * @throws MembersUnchangedException if that cannot be done now
      */
     public Members change(UnaryOperator<Members> change) {
-        Members next = log.membership().change(before -> requireMajority(change.apply(before)));
+        Members next = log.change(before -> requireMajority(change.apply(before)));
         updateReplicators();
         judgeQuorum();
         node.moved().run();
@@ -214,7 +214,7 @@ public final class Replication implements SecondaryReplicator.Listener {
 
     /** Makes members of the learners that hold everything that is committed. */
     private void admit() {
-        for (Member learner : log.membership().caughtUpLearners()) {
+        for (Member learner : log.caughtUpLearners()) {
             try {
                 change(members -> members.isLearner(learner) ? members.joined(learner) : members);
                 LOG.info(() -> learner + " holds the log and is now a member; members: " + members());
@@ -251,7 +251,7 @@ public final class Replication implements SecondaryReplicator.Listener {
         replicators.values().forEach(SecondaryReplicator::wake);
     }
 
-    /** As {@link #wake}, after the appends of a request. */
+    /** Wakes every replicator after the appends of a request. */
     void appended() {
         notices.appended();
         replicators.values().forEach(SecondaryReplicator::appended);
@@ -291,11 +291,11 @@ public final class Replication implements SecondaryReplicator.Listener {
         node.heartbeats().alive(member);
         judgeQuorum();
         admit();
-        if (!isReceiver(member) && log.membership().isTold(member)) {
+        if (!isReceiver(member) && log.hasStoredMembers(member)) {
             stopSendingTo(member);
         }
         long round = log.round();
-        if (log.reads().hasReads() || calledRound.getAndSet(round) != round) {
+        if (log.hasReads() || calledRound.getAndSet(round) != round) {
             wake(); // the answer may have ended a round and started the next
         }
     }

@@ -80,7 +80,7 @@ public final class Retention {
                     keptBytes.isPresent() ? endOfExcess(log.sizeInBytes() - keptBytes.getAsLong()) : 0,
                     expired.isPresent() ? expired.get().end(currentEpoch.get()) : 0);
             log.holds().trim(before, allowed -> {
-                primary.trims().trim(allowed);
+                primary.trim(allowed);
                 LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + allowed);
             });
             failure = Optional.empty();

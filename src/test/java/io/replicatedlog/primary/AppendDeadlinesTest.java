@@ -87,7 +87,7 @@ class AppendDeadlinesTest {
     }
 
     private CompletableFuture<Outcome> append(int w, int timeoutMs) {
-        AcceptedAppend accepted = node.primary.appends().append(keyed("", w, "a"), node.time.nowMs() + timeoutMs);
+        AcceptedAppend accepted = node.primary.append(keyed("", w, "a"), node.time.nowMs() + timeoutMs);
         deadlines.schedule();
         return accepted.outcome().toCompletableFuture();
     }

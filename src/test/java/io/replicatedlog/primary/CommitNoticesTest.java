@@ -68,7 +68,7 @@ class CommitNoticesTest extends SampleReplication {
     }
 
     private void append() {
-        node.primary.appends().append(Append.of(List.of("m".getBytes(UTF_8)), new WriteQuorum(1)), LONG_MS);
+        node.primary.append(Append.of(List.of("m".getBytes(UTF_8)), new WriteQuorum(1)), LONG_MS);
         replication.appended();
         executor.run();
     }

@@ -95,8 +95,7 @@ public class IdempotencyLinearizabilityTest {
     private String append(String key, String message, OptionalLong end) {
         Append append = new Append(key, List.of(message.getBytes(UTF_8)), new WriteQuorum(1), end);
         try {
-            return String.valueOf(primary.appends()
-                    .append(append, Long.MAX_VALUE)
+            return String.valueOf(primary.append(append, Long.MAX_VALUE)
                     .outcome()
                     .toCompletableFuture()
                     .join()

@@ -162,7 +162,6 @@ class IdempotencyWindowTest {
 
     private long timestamp(String key) {
         return node.primary
-                .appends()
                 .append(keyed(key, 1, "message of " + key), Long.MAX_VALUE)
                 .timestamp();
     }

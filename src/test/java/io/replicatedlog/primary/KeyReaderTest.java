@@ -88,8 +88,7 @@ class KeyReaderTest {
 
     /** @return the offset of the entry */
     private long append(String key) {
-        return primary.appends()
-                .append(keyed(key, 1, "message"), Long.MAX_VALUE)
+        return primary.append(keyed(key, 1, "message"), Long.MAX_VALUE)
                 .outcome()
                 .toCompletableFuture()
                 .join()
@@ -126,7 +125,7 @@ class KeyReaderTest {
 
         assertThat(catchThrowableOfType(
                                 AppendRefusedException.class,
-                                () -> primary.appends().append(keyed("key0", 1, "another"), Long.MAX_VALUE))
+                                () -> primary.append(keyed("key0", 1, "another"), Long.MAX_VALUE))
                         .reason())
                 .isEqualTo(Reason.KEY_REUSED);
     }
@@ -169,7 +168,7 @@ class KeyReaderTest {
     void shouldReadNoKeysAgainIfItHasFollowedTheLog() {
         store(ENTRIES);
         committed.raise(ENTRIES);
-        primary.appends().followKeys();
+        primary.followKeys();
         background.run();
 
         establish(SECOND);
@@ -183,7 +182,7 @@ class KeyReaderTest {
     void shouldFollowOnlyCommittedEntries() {
         store(3);
         committed.raise(2);
-        primary.appends().followKeys();
+        primary.followKeys();
         background.run();
         stored.truncate(2);
 

@@ -95,16 +95,16 @@ class PrimaryLogReadTest {
         node.establish(FIRST);
         CompletableFuture<ReadIndex> read = read();
         node.time.advance(TIMEOUT_MS - 1);
-        primary.reads().expireReads();
+        primary.expireReads();
         node.answers.run();
         assertThat(read).isNotDone();
 
         node.time.advance(1);
-        primary.reads().expireReads();
+        primary.expireReads();
         node.answers.run();
 
         assertThatThrownBy(read::join).hasMessageContaining("in time");
-        assertThat(primary.reads().hasReads()).isFalse();
+        assertThat(primary.hasReads()).isFalse();
     }
 
     @Test
@@ -122,6 +122,6 @@ class PrimaryLogReadTest {
     }
 
     private CompletableFuture<ReadIndex> read() {
-        return primary.reads().readIndex(TIMEOUT_MS).toCompletableFuture();
+        return primary.readIndex(TIMEOUT_MS).toCompletableFuture();
     }
 }

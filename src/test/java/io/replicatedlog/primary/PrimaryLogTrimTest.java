@@ -29,22 +29,22 @@ class PrimaryLogTrimTest {
 
     @Test
     void shouldTrimCommittedEntries() {
-        assertThat(node.primary.trims().trim(3)).isEqualTo(3);
+        assertThat(node.primary.trim(3)).isEqualTo(3);
 
         assertThat(messages(log)).containsExactly("d");
     }
 
     @Test
     void shouldReturnTheCurrentStartIfTheEntriesWereTrimmed() {
-        node.primary.trims().trim(2);
+        node.primary.trim(2);
 
-        assertThat(node.primary.trims().trim(1)).isEqualTo(2);
-        assertThat(node.primary.trims().trim(2)).isEqualTo(2);
+        assertThat(node.primary.trim(1)).isEqualTo(2);
+        assertThat(node.primary.trim(2)).isEqualTo(2);
     }
 
     @Test
     void shouldRefuseToTrimUncommittedEntries() {
-        assertThatThrownBy(() -> node.primary.trims().trim(4))
+        assertThatThrownBy(() -> node.primary.trim(4))
                 .isInstanceOf(NotCommittedException.class)
                 .hasMessageContaining("committed only up to offset 3");
 
@@ -55,14 +55,14 @@ class PrimaryLogTrimTest {
     void shouldRefuseToTrimWithoutAnEpoch() {
         node.primary.stepDown("over");
 
-        assertThatThrownBy(() -> node.primary.trims().trim(1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.primary.trim(1)).isInstanceOf(AppendRefusedException.class);
 
         assertThat(log.start()).isZero();
     }
 
     @Test
     void shouldSendItsStartAndTheEntriesFromThere() {
-        node.primary.trims().trim(2);
+        node.primary.trim(2);
 
         Batch probe = node.read(new ReplicationProgress.Call(4, 0, 0));
         assertThat(probe.logStart()).isEqualTo(2);

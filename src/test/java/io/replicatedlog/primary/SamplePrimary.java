@@ -132,7 +132,7 @@ final class SamplePrimary {
     }
 
     CompletableFuture<Outcome> append(Append append, long deadlineMs) {
-        return primary.appends().append(append, deadlineMs).outcome().toCompletableFuture();
+        return primary.append(append, deadlineMs).outcome().toCompletableFuture();
     }
 
     /** @param secondary its number, from 1 */

@@ -94,8 +94,7 @@ abstract class SampleReplication {
     }
 
     CompletableFuture<ReadIndex> read() {
-        CompletableFuture<ReadIndex> read =
-                node.primary.reads().readIndex(LONG_MS).toCompletableFuture();
+        CompletableFuture<ReadIndex> read = node.primary.readIndex(LONG_MS).toCompletableFuture();
         replication.wake();
         executor.run();
         return read;

@@ -99,7 +99,7 @@ final class Operator {
     private void trim(Node primary, long before) {
         try {
             if (primary.isPrimary() && before <= primary.log().end()) {
-                long start = primary.process().primaryLog().trims().trim(before);
+                long start = primary.process().primaryLog().trim(before);
                 run.invariants.check(() -> assertThat(start)
                         .as("the start of the log of %s after a trim below %d", primary, before)
                         .isGreaterThanOrEqualTo(before)

@@ -68,7 +68,7 @@ public class TrimResource {
     }
 
     private Response trim(long before) {
-        long start = log.trims().trim(before);
+        long start = log.trim(before);
         return Response.ok(Map.of("start", start), MediaType.APPLICATION_JSON_TYPE)
                 .build();
     }

@@ -143,7 +143,7 @@ public class WarmUp {
     /** Sends one append; fails while the server does not answer yet. */
     private boolean isAnswered(HttpClient client, HttpRequest request) throws InterruptedException {
         try {
-            scratch.primaryLog().trims().trim(scratch.storage().committed().get());
+            scratch.primaryLog().trim(scratch.storage().committed().get());
             return client.send(request, HttpResponse.BodyHandlers.ofByteArray()).statusCode() == 200;
         } catch (IOException e) {
             return false;
