@@ -171,10 +171,10 @@ public final class LinearizableReads {
     /**
      * The read index of this node as the primary, requested by other nodes.
      *
-     * @return as {@link PrimaryReads#readIndex}
+     * @return as {@link PrimaryLog#readIndex}
      */
     public CompletionStage<ReadIndex> index() {
-        CompletionStage<ReadIndex> index = parts.primaryLog().reads().readIndex(settings.timeoutMs());
+        CompletionStage<ReadIndex> index = parts.primaryLog().readIndex(settings.timeoutMs());
         parts.replication().wake();
         Runnable deadline = scheduler.after(settings.timeoutMs(), this::expire);
         index.whenComplete((found, failure) -> deadline.run());
@@ -182,7 +182,7 @@ public final class LinearizableReads {
     }
 
     private void expire() {
-        parts.primaryLog().reads().expireReads();
+        parts.primaryLog().expireReads();
         parts.replication().wake();
     }
 }

@@ -191,7 +191,7 @@ public final class Membership {
 
     /** @param epoch of the change; another epoch may have another list of members */
     private void awaitInstalled(Member node, long epoch, long deadlineMs, CompletableFuture<Outcome> outcome) {
-        boolean isInstalled = parts.primaryLog().membership().isInstalled();
+        boolean isInstalled = parts.primaryLog().areMembersInstalled();
         Optional<Members> members =
                 parts.primaryLog().members().filter(now -> now.version().epoch() == epoch);
         if (members.isEmpty()) {
@@ -207,6 +207,6 @@ public final class Membership {
         return CompletableFuture.completedFuture(new Outcome(
                 node,
                 MemberChanges.standing(present(), node),
-                parts.primaryLog().membership().isInstalled()));
+                parts.primaryLog().areMembersInstalled()));
     }
 }

@@ -139,21 +139,6 @@ public final class PrimaryLog {
         this.keys = new KeyReader(log, window, clock, background);
     }
 
-    /** For callers in the package {@code election}. */
-    public PrimaryLog appends() {
-        return this;
-    }
-
-    /** For callers in the package {@code election}. */
-    public PrimaryLog reads() {
-        return this;
-    }
-
-    /** For callers in the package {@code election}. */
-    public PrimaryLog membership() {
-        return this;
-    }
-
     // --- Appends
 
     /**
@@ -555,7 +540,7 @@ public final class PrimaryLog {
      * @throws MembersInDoubtException if the epoch ended while the list was stored
      * @throws io.replicatedlog.log.StorageException if the list could not be stored; whether it counts is known later
      */
-    public Members change(UnaryOperator<Members> change) {
+    public Members changeMembers(UnaryOperator<Members> change) {
         changing.lock();
         try {
             PrimaryEpoch epoch;
@@ -611,7 +596,7 @@ public final class PrimaryLog {
     }
 
     /** Returns whether a majority of the members has stored the present list, which completes the last change. */
-    public synchronized boolean isInstalled() {
+    public synchronized boolean areMembersInstalled() {
         return current != null && current.isInstalled();
     }
 

@@ -180,7 +180,7 @@ public final class Replication implements SecondaryReplicator.Listener {
      * @throws MembersUnchangedException if that cannot be done now
      */
     public Members change(UnaryOperator<Members> change) {
-        Members next = log.change(before -> requireMajority(change.apply(before)));
+        Members next = log.changeMembers(before -> requireMajority(change.apply(before)));
         updateReplicators();
         judgeQuorum();
         node.moved().run();

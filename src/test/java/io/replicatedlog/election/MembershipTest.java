@@ -34,7 +34,7 @@ class MembershipTest {
         node.winsElection();
         node.second.acknowledgesWithMembers(2, 0);
         node.passes(0);
-        assertThat(node.primaryLog.membership().isInstalled()).isTrue();
+        assertThat(node.primaryLog.areMembersInstalled()).isTrue();
     }
 
     @AfterEach
@@ -157,7 +157,7 @@ class MembershipTest {
 
     @Test
     void shouldNotKnowTheOutcomeIfItStepsDownWhileItStoresTheChange() {
-        assertThatThrownBy(() -> node.primaryLog.membership().change(members -> {
+        assertThatThrownBy(() -> node.primaryLog.changeMembers(members -> {
                     node.primaryLog.stepDownBelow(Long.MAX_VALUE, "another primary");
                     return members.left(member(3));
                 }))

@@ -338,7 +338,6 @@ final class SampleNode {
     /** A client appends with this write concern. */
     CompletableFuture<Outcome> appends(String message, int w) {
         CompletionStage<Outcome> outcome = primaryLog
-                .appends()
                 .append(
                         new Append("", List.of(message.getBytes(UTF_8)), new WriteQuorum(w), OptionalLong.empty()),
                         Long.MAX_VALUE)

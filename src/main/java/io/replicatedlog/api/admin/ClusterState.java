@@ -102,7 +102,7 @@ class ClusterState {
                 nodes,
                 urls(members().list()),
                 urls(members().learners().keySet()),
-                log.members().isPresent() && !log.isInstalled(),
+                log.members().isPresent() && !log.areMembersInstalled(),
                 memberChanges(),
                 new QuorumDocument(Quorum.of(nodes, config.quorum()).required(), 1 + replication.followers()),
                 pending.size(),
