@@ -12,16 +12,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.logging.Logger;
 
-/** Receives the calls of a primary: passes them to the {@link Follower}, counts them, and wakes readers. Thread-safe. */
+/** Receives the calls of a primary: passes them to the {@link Replica}, counts them, and wakes readers. Thread-safe. */
 public final class Receiver {
 
     private static final Logger LOG = Logger.getLogger(Receiver.class.getName());
 
-    private final Follower follower;
-    private final Supplier<Replica.Status> status;
+    private final Replica replica;
     private final Runnable moved;
     private final Predicate<Epoch> offersToReplace;
     private final int recordVersion;
@@ -41,16 +39,15 @@ public final class Receiver {
     public Receiver(Replica replica, Runnable moved, Predicate<Epoch> offersToReplace, int recordVersion, Clock clock) {
         this.recordVersion = recordVersion;
         this.offersToReplace = offersToReplace;
-        this.follower = replica.follower();
-        this.status = replica::status;
+        this.replica = replica;
         this.moved = moved;
         this.clock = clock;
     }
 
-    /** As {@link Follower#receive(Batch)}. */
+    /** As {@link Replica#receive(Batch)}. */
     public Acknowledgement receive(Batch batch) {
-        Replica.Status before = status.get();
-        Acknowledgement acknowledgement = follower.receive(batch);
+        Replica.Status before = replica.status();
+        Acknowledgement acknowledgement = replica.receive(batch);
         calledAtMs = OptionalLong.of(clock.nowMs());
         calls.incrementAndGet();
         if (acknowledgement.isComplete() && acknowledgement.end() >= Math.max(batch.start(), batch.committed())) {
@@ -68,9 +65,9 @@ public final class Receiver {
         return acknowledgement.with(offersToReplace.test(batch.currentEpoch()), recordVersion);
     }
 
-    /** As {@link Follower#receive(Optional, List)}. */
+    /** As {@link Replica#receive(Optional, List)}. */
     public Acknowledgement receive(Optional<Epoch> sender, List<Entry> entries) {
-        Acknowledgement acknowledgement = follower.receive(sender, entries);
+        Acknowledgement acknowledgement = replica.receive(sender, entries);
         moved.run();
         return acknowledgement;
     }

@@ -1,10 +1,15 @@
 package io.replicatedlog.secondary;
 
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.protocol.Holdings;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.MismatchException;
@@ -12,9 +17,12 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.secondary.EpochGuard.Caller;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -42,11 +50,24 @@ public final class Replica {
     private final Runnable requireResponsive;
     private final Listener listener;
     private final RandomGenerator random;
+
+    /** Decides which callers are accepted, and stores votes and epochs. Changes them under the monitor. */
     private final EpochGuard epochGuard;
+
+    /** Compares this log with the entries of another node. */
+    private final LogComparison comparison;
+
+    /** The part of this log that equals the primary's; only that part is acknowledged. Guarded by the monitor. */
     private final MatchedLog matchedLog;
-    private final Follower follower;
-    private final CandidateLog candidateLog;
-    private final PeerReads peerReads;
+
+    /** The recovery of entries that this node may have lost. Guarded by the monitor. */
+    private final Refill refill;
+
+    /** The end of the primary's log at its last call; empty before the first call to this process. */
+    private volatile OptionalLong primaryEnd = OptionalLong.empty();
+
+    /** The state of the other nodes as reported by the primary; empty before the first call to this process. */
+    private volatile Optional<Holdings> holdings = Optional.empty();
 
     /**
      * Receives the effects of other nodes' calls. Called under the replica's monitor: must neither wait nor call other
@@ -128,18 +149,186 @@ public final class Replica {
         this.random = random;
         this.epochGuard = new EpochGuard(store);
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
-        LogComparison comparison = new LogComparison(log, committed, epochGuard);
-        Refill refill = new Refill(log, store, random);
-        this.follower = new Follower(
-                this, log, store, committed, requireResponsive, listener, epochGuard, comparison, matchedLog, refill);
-        this.candidateLog = new CandidateLog(log, store, committed, comparison, matchedLog);
-        this.peerReads = new PeerReads(log, store, committed, requireResponsive, comparison, epochGuard);
+        this.comparison = new LogComparison(log, committed, epochGuard);
+        this.refill = new Refill(log, store, random);
     }
 
-    /** Stores the batches of the primary. */
-    Follower follower() {
-        return follower;
+    // --- Batches of the primary
+
+    /**
+     * Stores a batch from the primary durably. The steps are those of the receiver of AppendEntries (Ongaro and
+     * Ousterhout, 2014, figure 2).
+     *
+     * @return everything below its end is durable here and identical to the primary's log
+     * @throws ReplicationRefusedException if this caller must not write here; the log is unchanged
+     * @throws MismatchException if this log differs from the caller's before the batch
+     * @throws LogFullException if the disk is full; the log lacks the whole batch
+     * @throws StorageException if the entries could not be made durable, or the storage was reopened meanwhile
+     */
+    public Acknowledgement receive(Batch batch) {
+        requireResponsive.run();
+        Caller caller = Caller.of(batch);
+        long incarnation;
+        synchronized (this) {
+            matchedLog.requireReadable();
+            incarnation = matchedLog.noticeReopening();
+
+            // Refuse a batch of an earlier epoch, of another log, or of a node that is not the primary of its epoch.
+            epochGuard.check(caller, log.end());
+            if (refill.detectLoss(batch)) {
+                matchedLog.setMatched(Math.min(matchedLog.matched(), log.durable()));
+            }
+            try {
+                restartIfBehind(batch);
+                long matched = store.load().isOf(batch.currentEpoch()) ? matchedLog.matched() : 0;
+                if (batch.records().first() > log.end() && matched == log.end() && batch.logStart() <= log.end()) {
+                    // Buffer records after a gap: this log matches up to its end, and other batches fill the gap.
+                    follow(batch);
+                    matchedLog.setMatched(matched);
+                    matchedLog.buffer(batch.records());
+                } else {
+                    // Refuse unless the previous entry matches.
+                    Records records = comparison.requirePrevious(batch);
+
+                    // Refuse to truncate an entry that may be committed.
+                    OptionalLong conflict = comparison.firstConflict(batch, records, matched);
+                    conflict.ifPresent(offset -> comparison.requireTruncatable(offset, batch));
+
+                    // Follow this epoch. The store forces it before the log changes.
+                    follow(batch);
+                    matchedLog.setMatched(Math.max(matched, records.first()));
+
+                    // Truncate what conflicts.
+                    conflict.ifPresent(log::truncate);
+
+                    // Append the entries that this log lacks.
+                    matchedLog.append(records);
+                }
+            } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
+                matchedLog.requireIncarnation(incarnation); // the log may have become shorter meanwhile
+                throw e;
+            }
+            incarnation = matchedLog.incarnation();
+            refill.start(batch.end(), incarnation);
+            primaryEnd = OptionalLong.of(batch.end());
+            holdings = Optional.of(batch.holdings());
+        }
+
+        // Force without the monitor, so that votes and other batches do not wait for the disk.
+        log.force();
+
+        synchronized (this) {
+            // Acknowledge what is durable and matches, unless the storage was reopened or the epoch ended meanwhile.
+            long durable = log.durable();
+            matchedLog.requireIncarnation(incarnation); // after durable(): a reopened storage may have lost entries
+            epochGuard.check(caller, log.end());
+            long end = Math.min(matchedLog.matched(), durable);
+            long committedBefore = committed.get();
+            committed.raise(CommittedOffset.within(log, end, batch.committed()));
+            boolean isIdle = batch.records().isEmpty() && committed.get() == committedBefore;
+            Identity identity = storeProgress(batch, end, incarnation, isIdle);
+            matchedLog.trim(batch.logStart(), end, listener::trims);
+            return new Acknowledgement(
+                    identity.node(),
+                    end,
+                    identity.isComplete() ? 0 : refill.number(),
+                    batch.members().flatMap(any -> identity.members()).map(Members::version));
+        }
     }
+
+    /**
+     * Restarts this log at the primary's start if it does not reach or match that. Everything below is committed and no
+     * longer needed, so a complete node stays complete: it lacks no acknowledged entry that still counts.
+     */
+    private void restartIfBehind(Batch batch) {
+        if (comparison.isBehindStartOf(batch)) {
+            if (log.end() >= batch.logStart()) {
+                comparison.requireTruncatable(batch.logStart() - 1, batch);
+            }
+            follow(batch);
+            matchedLog.resetTo(batch.logStart(), batch.previousEpoch());
+            matchedLog.setMatched(batch.logStart());
+        }
+    }
+
+    private void follow(Batch batch) {
+        if (!store.load().isOf(batch.currentEpoch().logId())) {
+            committed.startOver();
+        }
+        boolean isNew = epochGuard.follow(Caller.of(batch), log.end());
+        if (batch.recordVersion() > store.load().recordVersion()) {
+            store.update(identity -> identity.withRecords(batch.recordVersion()));
+        }
+        listener.follows(batch);
+        if (isNew) {
+            startOver();
+        }
+    }
+
+    /**
+     * Stores the progress of this node. This happens at once when the node has matched and forced everything up to the
+     * start of the epoch, or is refilled without another loss since; otherwise only if the batch brings
+     * nothing new, so that readers and later batches do not wait for the disk.
+     */
+    private Identity storeProgress(Batch batch, long end, long incarnation, boolean isIdle) {
+        Identity before = store.load();
+        boolean isMatched =
+                end >= batch.start() && before.matched() < batch.currentEpoch().number();
+        boolean isRefilled = !before.isComplete() && refill.isDone(end, batch.confirmed());
+        if (!isMatched && !isRefilled && !isIdle) {
+            return before;
+        }
+        long known = CommittedOffset.within(log, end, committed.get());
+        return store.update(identity -> {
+            if (!identity.isOf(batch.currentEpoch()) || log.incarnation() != incarnation) {
+                return identity;
+            }
+            Identity matched = isMatched ? identity.matchedEpoch() : identity;
+            return (isRefilled ? matched.complete() : matched).committed(known);
+        });
+    }
+
+    /**
+     * Accepts single entries, each with its offset, on behalf of the primary that this node follows.
+     *
+     * @param sender the epoch of the entries; empty for the one that this node already follows
+     * @return the end of this node's log
+     * @throws ReplicationRefusedException if this caller must not write here; the log is unchanged
+     * @throws LogFullException if the disk is full; the entries before were stored
+     */
+    public Acknowledgement receive(Optional<Epoch> sender, List<Entry> entries) {
+        requireResponsive.run();
+        synchronized (this) {
+            matchedLog.noticeReopening();
+            if (sender.isEmpty()) {
+                epochGuard.requireNotPrimary(log.end());
+            }
+            sender.map(Caller::of).ifPresent(caller -> {
+                epochGuard.check(caller, log.end());
+                if (epochGuard.follow(caller, log.end())) {
+                    listener.voted(caller.epoch().number());
+                    startOver();
+                }
+            });
+            entries.forEach(matchedLog::append);
+        }
+        long end = log.force();
+        return new Acknowledgement(store.load().node(), end, 0);
+    }
+
+    /** Forgets everything about the primary's log before following another one. */
+    private void startOver() {
+        forgetComparison();
+        primaryEnd = OptionalLong.empty();
+    }
+
+    /** Forgets the comparison with the primary's log, after another component has changed this log. */
+    private void forgetComparison() {
+        matchedLog.startOver();
+        refill.cancel();
+    }
+
+    // --- Votes
 
     /**
      * Votes for a candidate. A node with another log does not vote; the candidate recognizes that by the position, and
@@ -187,8 +376,98 @@ public final class Replica {
 
     /** The position of this node's log. */
     public LogPosition position() {
-        return store.load().position(log, follower.holdings());
+        return store.load().position(log, holdings);
     }
+
+    // --- The log of a candidate
+    //
+    // Before a candidate leads, it makes its log equal to the most up-to-date one among its voters. Each change fails
+    // once this node has voted in or follows a higher epoch, because the log may then hold that epoch's entries.
+
+    /**
+     * Makes this log equal to another node's for these records: truncates it at the first difference.
+     *
+     * @param epoch in which this node is a candidate
+     * @return the offset to continue at
+     * @throws IllegalStateException if this node is no longer a candidate in that epoch
+     */
+    public synchronized long adopt(long epoch, Records records) {
+        prepareTakeOver(epoch);
+        long same = comparison.sameUntil(records, Math.min(records.end(), log.end()));
+        if (same < records.end()) {
+            if (records.version() > store.load().recordVersion()) {
+                store.update(identity -> identity.withRecords(records.version()));
+            }
+            truncateTo(same);
+            log.append(records.from(same));
+        }
+        return records.end();
+    }
+
+    /**
+     * Empties this log and restarts it at the start of another node's log.
+     *
+     * @param epoch in which this node is a candidate
+     * @param previousEpoch of the other node's trimmed entry before the start
+     * @throws IllegalStateException if this node is no longer a candidate in that epoch
+     */
+    public synchronized void resetTo(long epoch, long start, long previousEpoch) {
+        prepareTakeOver(epoch);
+        if (start <= log.end()) {
+            requireNotCommitted(start - 1);
+        }
+        matchedLog.resetTo(start, previousEpoch);
+    }
+
+    /**
+     * Truncates this log to the end of another node's.
+     *
+     * @param epoch in which this node is a candidate
+     * @throws IllegalStateException if this node is no longer a candidate in that epoch
+     */
+    public synchronized void truncate(long epoch, long end) {
+        prepareTakeOver(epoch);
+        truncateTo(end);
+    }
+
+    /**
+     * Truncates an incomplete append at the end. None of its entries is committed: otherwise the most advanced log,
+     * which this candidate has, would hold all of them.
+     *
+     * @param epoch in which this node is a candidate with the most advanced log
+     * @throws IllegalStateException if this node is no longer a candidate in that epoch
+     */
+    public synchronized void truncateIncompleteAppend(long epoch) {
+        prepareTakeOver(epoch);
+        log.truncate(log.appendBoundaryAtOrBefore(log.end()));
+    }
+
+    /** Requires that this node is a candidate in the epoch. Its changed log has to be compared with the next primary's. */
+    private void prepareTakeOver(long epoch) {
+        Identity identity = store.load();
+        Optional<Vote> own = Optional.of(new Vote(epoch, identity.node()));
+        if (identity.epoch() > epoch || !identity.vote().equals(own)) {
+            throw new IllegalStateException("The election in epoch " + epoch
+                    + " was given up: this node has voted in or follows epoch " + identity.epoch());
+        }
+        matchedLog.setMatched(0);
+    }
+
+    private void truncateTo(long end) {
+        if (end < log.end()) {
+            requireNotCommitted(end);
+        }
+        log.truncate(end);
+    }
+
+    private void requireNotCommitted(long offset) {
+        if (offset < committed.get()) {
+            throw new IllegalStateException("Everything below offset " + committed.get()
+                    + " is committed here, but the other node's log differs at offset " + offset);
+        }
+    }
+
+    // --- Other changes of the log
 
     /** Drops the log and starts an empty one in this epoch, unless this node already holds entries of that log. */
     public synchronized void reset(Epoch next) {
@@ -207,59 +486,18 @@ public final class Replica {
         listener.emptied();
         log.clear();
         matchedLog.noticeReopening();
-        follower.startOver();
+        startOver();
         committed.startOver();
         store.update(change);
-    }
-
-    /**
-     * Makes this log equal to another node's for these records: truncates it at the first difference.
-     *
-     * @param epoch in which this node is a candidate
-     * @return the offset to continue at
-     * @throws IllegalStateException if this node is no longer a candidate in that epoch
-     */
-    public synchronized long adopt(long epoch, Records records) {
-        return candidateLog.adopt(epoch, records);
-    }
-
-    /**
-     * Empties this log and restarts it at the start of another node's log.
-     *
-     * @param epoch in which this node is a candidate
-     * @param previousEpoch of the other node's trimmed entry before the start
-     * @throws IllegalStateException if this node is no longer a candidate in that epoch
-     */
-    public synchronized void resetTo(long epoch, long start, long previousEpoch) {
-        candidateLog.resetTo(epoch, start, previousEpoch);
-    }
-
-    /**
-     * Truncates this log to the end of another node's.
-     *
-     * @param epoch in which this node is a candidate
-     * @throws IllegalStateException if this node is no longer a candidate in that epoch
-     */
-    public synchronized void truncate(long epoch, long end) {
-        candidateLog.truncate(epoch, end);
-    }
-
-    /**
-     * Truncates an incomplete append at the end. None of its entries is committed: otherwise the most advanced log,
-     * which this candidate has, would hold all of them.
-     *
-     * @param epoch in which this node is a candidate with the most advanced log
-     * @throws IllegalStateException if this node is no longer a candidate in that epoch
-     */
-    public synchronized void truncateIncompleteAppend(long epoch) {
-        candidateLog.truncateIncompleteAppend(epoch);
     }
 
     /** Runs a change of the log while this object writes nothing to it. */
     public synchronized void exclusively(Runnable change) {
         change.run();
-        follower.forgetComparison();
+        forgetComparison();
     }
+
+    // --- Reads for other nodes, and the status. These change nothing and take no lock.
 
     /**
      * Some durable records of this node, at least one if there is one.
@@ -269,7 +507,13 @@ public final class Replica {
      * @throws MismatchException if this log has a different entry before, or none
      */
     public Records read(long from, long previousEpoch, int maxBytes) {
-        return peerReads.durable(from, previousEpoch, maxBytes);
+        try {
+            LogPages.requireKept(log, from);
+            comparison.requirePrevious(from, previousEpoch);
+            return readBelow(from, log.durable(), maxBytes);
+        } catch (TrimmedException e) {
+            throw new MismatchException(e.start(), e.previousEpoch());
+        }
     }
 
     /**
@@ -283,7 +527,41 @@ public final class Replica {
      * @throws StorageException if this log is damaged there, or if it is damaged elsewhere and has no such entry
      */
     public Records committed(UUID id, long from, long previousEpoch, int maxBytes) {
-        return peerReads.committed(id, from, previousEpoch, maxBytes);
+        try {
+            Records found = readBelow(from, Math.min(committed.get(), log.durable()), maxBytes);
+            // Both are checked after reading, because the log may have been replaced meanwhile.
+            comparison.requirePrevious(from, previousEpoch);
+            epochGuard.requireLog(id, log.end());
+            return found;
+        } catch (TrimmedException e) {
+            throw new MismatchException(e.start(), e.previousEpoch());
+        } catch (StorageException e) {
+            Records intact = committedAndIntact(id, from, previousEpoch, maxBytes);
+            if (intact.isEmpty()) {
+                throw e; // a damaged log cannot prove that an entry is uncommitted or differs
+            }
+            return intact;
+        }
+    }
+
+    private Records readBelow(long from, long end, int maxBytes) {
+        return from < end
+                ? log.read(from, (int) Math.min(end - from, Integer.MAX_VALUE), maxBytes)
+                : Records.empty(from);
+    }
+
+    /**
+     * Reads committed entries from the intact parts of a damaged log, so that nodes with different damage can repair
+     * each other.
+     */
+    private Records committedAndIntact(UUID id, long from, long previousEpoch, int maxBytes) {
+        requireResponsive.run();
+        // The offset in memory is 0 if the log could not be opened.
+        long end = Math.max(store.load().committed(), committed.get());
+        Records intact = from < end
+                ? log.readIntact(from, previousEpoch, (int) Math.min(end - from, Integer.MAX_VALUE), maxBytes)
+                : Records.empty(from);
+        return store.load().isOf(id) ? intact : Records.empty(from); // checked after reading, as above
     }
 
     public Status status() {
@@ -292,7 +570,7 @@ public final class Replica {
                 identity.currentEpoch(),
                 identity.primary(),
                 log.durable(),
-                follower.primaryEnd(),
+                primaryEnd,
                 committed.get(),
                 matchedLog.buffered());
     }

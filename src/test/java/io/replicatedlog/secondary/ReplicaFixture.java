@@ -127,7 +127,7 @@ abstract class ReplicaFixture {
     }
 
     final Acknowledgement receive(SampleBatch batch) {
-        return replica.follower().receive(batch.build());
+        return replica.receive(batch.build());
     }
 
     static VoteRequest request(long epoch, UUID candidate) {

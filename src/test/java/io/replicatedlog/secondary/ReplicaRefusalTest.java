@@ -33,13 +33,13 @@ class ReplicaRefusalTest extends ReplicaFixture {
             refused(Reason.FOREIGN_LOG, () -> receive(batch(epoch, 0, 0, "x")));
             refused(Reason.FOREIGN_LOG, () -> receive(batch(epoch, 1, 4, "x")));
             refused(Reason.FOREIGN_LOG, () -> receive(batch(epoch, 0, 0, "")));
-            refused(Reason.FOREIGN_LOG, () -> replica.follower().receive(Optional.of(epoch), entries(4, 1, "x")));
+            refused(Reason.FOREIGN_LOG, () -> replica.receive(Optional.of(epoch), entries(4, 1, "x")));
         }
     }
 
     @Test
     void shouldRefuseEveryPrimaryWhileItsEntriesAreOfAnUnknownLog() {
-        replica.follower().receive(Optional.empty(), entries(0, 0, "a"));
+        replica.receive(Optional.empty(), entries(0, 0, "a"));
 
         refused(Reason.FOREIGN_LOG, () -> receive(batch(FIRST, 0, 0, "x")));
     }
@@ -54,7 +54,7 @@ class ReplicaRefusalTest extends ReplicaFixture {
         Epoch lower = new Epoch(OTHER_LOG, 1);
         refused(Reason.FENCED, () -> receive(batch(lower, 1, 1, "x")));
         refused(Reason.FENCED, () -> receive(batch(lower, 0, 0, "")));
-        refused(Reason.FENCED, () -> replica.follower().receive(Optional.of(lower), entries(1, 1, "x")));
+        refused(Reason.FENCED, () -> replica.receive(Optional.of(lower), entries(1, 1, "x")));
     }
 
     @Test
@@ -100,12 +100,12 @@ class ReplicaRefusalTest extends ReplicaFixture {
     @Test
     void shouldRefuseEntriesWithoutANodeIdOnlyWhileItIsThePrimary() {
         identity.update(before -> before.voted(new Vote(2, NODE)).leading(SECOND, PRIMARY, MEMBERS));
-        refused(Reason.LED, () -> replica.follower().receive(Optional.empty(), entries(0, 1, "a")));
-        refused(Reason.LED, () -> replica.follower().receive(Optional.of(SECOND), entries(0, 2, "a")));
-        refused(Reason.FENCED, () -> replica.follower().receive(Optional.of(FIRST), entries(0, 1, "a")));
+        refused(Reason.LED, () -> replica.receive(Optional.empty(), entries(0, 1, "a")));
+        refused(Reason.LED, () -> replica.receive(Optional.of(SECOND), entries(0, 2, "a")));
+        refused(Reason.FENCED, () -> replica.receive(Optional.of(FIRST), entries(0, 1, "a")));
 
         receive(batch(THIRD, 0, 0, "a"));
-        replica.follower().receive(Optional.empty(), entries(1, 3, "b"));
+        replica.receive(Optional.empty(), entries(1, 3, "b"));
 
         assertThat(content()).isEqualTo("ab");
     }
@@ -146,7 +146,7 @@ class ReplicaRefusalTest extends ReplicaFixture {
     @Test
     void shouldDropABufferedEntryOfAnEarlierEpochThanTheOneBefore() {
         receive(batch(SECOND, 0, 0, "a"));
-        replica.follower().receive(Optional.empty(), entries(2, 1, "x"));
+        replica.receive(Optional.empty(), entries(2, 1, "x"));
 
         receive(batch(SECOND, 2, 1, "b"));
 

@@ -74,12 +74,11 @@ class ReplicaRepairTest extends ReplicaFixture {
         }
 
         private void receive(int first, int committed, Records records) {
-            replica.follower()
-                    .receive(batch(FIRST, Math.min(1, first), records)
-                            .committed(committed)
-                            .end(ENTRIES)
-                            .members(members(id))
-                            .build());
+            replica.receive(batch(FIRST, Math.min(1, first), records)
+                    .committed(committed)
+                    .end(ENTRIES)
+                    .members(members(id))
+                    .build());
         }
 
         private void start() throws IOException {

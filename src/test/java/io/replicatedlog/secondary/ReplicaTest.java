@@ -56,8 +56,7 @@ class ReplicaTest extends ReplicaFixture {
                 int end = Integer.parseInt(numbers[2]);
 
                 long acknowledged = single
-                        ? replica.follower()
-                                .receive(Optional.empty(), list(letters(first, 0, sent)))
+                        ? replica.receive(Optional.empty(), list(letters(first, 0, sent)))
                                 .end()
                         : receive(batch(FIRST, first == 0 ? 0 : 1, first, sent)).end();
 
@@ -188,13 +187,11 @@ class ReplicaTest extends ReplicaFixture {
             start(new InMemoryLog(Long.MAX_VALUE), IdentityStore.inMemory(NODE), bounds(random));
             for (int step = 0; step < 100; step++) {
                 Entry entry = sent.get(random.nextInt(sent.size()));
-                assertThat(replica.follower()
-                                .receive(Optional.of(THIRD), List.of(entry))
-                                .end())
+                assertThat(replica.receive(Optional.of(THIRD), List.of(entry)).end())
                         .isEqualTo(log.end());
                 assertThat(list(log)).isEqualTo(sent.subList(0, (int) log.end()));
             }
-            replica.follower().receive(Optional.of(THIRD), sent);
+            replica.receive(Optional.of(THIRD), sent);
             assertThat(list(log)).isEqualTo(sent);
         });
     }

@@ -98,7 +98,7 @@ class ReplicaVoteTest extends ReplicaFixture {
                         .epoch())
                 .isEqualTo(5);
         refused(Reason.FENCED, () -> receive(batch(new Epoch(LOG_ID, 4), 1, 1, "")));
-        refused(Reason.FENCED, () -> replica.follower().receive(Optional.of(FIRST), List.of()));
+        refused(Reason.FENCED, () -> replica.receive(Optional.of(FIRST), List.of()));
         refused(Reason.FENCED, () -> receive(batch(FIFTH, 1, 1, "b").by(TWO, CANDIDATE)));
         receive(batch(FIFTH, 1, 1, "B").by(ONE, CANDIDATE));
 
@@ -185,8 +185,8 @@ class ReplicaVoteTest extends ReplicaFixture {
     /** Entries from the existing system have an epoch but no node id; this is enough to end another epoch. */
     @Test
     void shouldNotifyOfAHigherEpochOfSingleEntriesAndOfAReset() {
-        replica.follower().receive(Optional.of(FIFTH), entries(0, 5, "a"));
-        replica.follower().receive(Optional.of(FIFTH), entries(1, 5, "b"));
+        replica.receive(Optional.of(FIFTH), entries(0, 5, "a"));
+        replica.receive(Optional.of(FIFTH), entries(1, 5, "b"));
         replica.reset(new Epoch(OTHER_LOG, 2));
         replica.reset();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The allowed and the forbidden changes of a candidate's log while it copies another one. */
-class CandidateLogTest extends ReplicaFixture {
+class ReplicaCandidateTest extends ReplicaFixture {
 
     private static final long EPOCH = 5;
 
