@@ -16,7 +16,6 @@ import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.Settings;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.Storage;
@@ -93,12 +92,6 @@ class NodeParts {
     @Singleton
     Heartbeats heartbeats() {
         return node.heartbeats();
-    }
-
-    @Produces
-    @Singleton
-    Receiver receiver() {
-        return node.receiver();
     }
 
     @Produces

@@ -44,7 +44,6 @@ import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfig.Failover;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.Scheduler;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.RecoveryPermission;
@@ -72,7 +71,7 @@ import java.util.stream.Stream;
  * <pre>
  * as the primary:    append() ─► primaryLog ─► storage ◄─ groupCommit
  *                                    └───────► replication ─► the other nodes
- * as a secondary:    batches ─► receiver ─► replica ─► storage
+ * as a secondary:    batches ─► replica ─► storage
  * elections:         vote requests ─► replica, leadership ─► the other nodes
  * clients that read: read(), follow() ─► the whole log, or a stream ─► storage
  * </pre>
@@ -87,7 +86,6 @@ public final class ReplicatedLogNode {
 
     private final Storage storage;
     private final Replica replica;
-    private final Receiver receiver;
     private final PendingAppends pending;
     private final PrimaryLog primaryLog;
     private final WaitingReaders readers;
@@ -240,12 +238,6 @@ public final class ReplicatedLogNode {
         streams = newStreams(stores);
 
         replica = newReplica(stores.received(log), identity);
-        receiver = new Receiver(
-                replica,
-                this::moved,
-                epoch -> leadership().reachability().offersToReplace(epoch),
-                config.recordVersion(),
-                runtime.clock());
 
         pending = new PendingAppends(
                 new Acknowledgements(List.of()), runtime.threads().answers());
@@ -269,7 +261,7 @@ public final class ReplicatedLogNode {
                 this::moved);
 
         leadership = newLeadership(identity, liveness, connections);
-        readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
+        readiness = new MemberReadiness(leadership, replica, storage.identity(), storage::failure);
         reads = new LinearizableReads(
                 new LinearizableReads.Settings(self, config.requestTimeoutMs()),
                 new LinearizableReads.Parts(
@@ -281,7 +273,7 @@ public final class ReplicatedLogNode {
                 readOnlyMode,
                 primaryLog::isEstablished,
                 () -> replica.status().primaryEnd(),
-                receiver::calls);
+                replica::calls);
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
         Retention.Limits kept = new Retention.Limits(
@@ -351,9 +343,21 @@ public final class ReplicatedLogNode {
                     public void trims() {
                         streams.beforeTrim();
                     }
+
+                    @Override
+                    public void moved() {
+                        ReplicatedLogNode.this.moved();
+                    }
+
+                    @Override
+                    public boolean offersToReplace(Epoch epoch) {
+                        return leadership().reachability().offersToReplace(epoch);
+                    }
                 },
                 runtime.random(),
-                new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()));
+                new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()),
+                runtime.clock(),
+                config.recordVersion());
     }
 
     private PrimaryLog newPrimaryLog() {
@@ -569,11 +573,6 @@ public final class ReplicatedLogNode {
     /** The heartbeats that the primary sends. */
     public Heartbeats heartbeats() {
         return heartbeats;
-    }
-
-    /** Where calls of a primary go. */
-    public Receiver receiver() {
-        return receiver;
     }
 
     /** The log as a secondary writes it. */

@@ -1,6 +1,6 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.secondary.Receiver;
+import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,7 +18,7 @@ public final class MemberReadiness {
     static final long WITHOUT_PRIMARY_MS = 40_000;
 
     private final Leadership leadership;
-    private final Receiver receiver;
+    private final Replica replica;
     private final IdentityStore identity;
     private final Supplier<Optional<String>> storageFailure;
 
@@ -26,12 +26,9 @@ public final class MemberReadiness {
     private volatile boolean hasLed;
 
     public MemberReadiness(
-            Leadership leadership,
-            Receiver receiver,
-            IdentityStore identity,
-            Supplier<Optional<String>> storageFailure) {
+            Leadership leadership, Replica replica, IdentityStore identity, Supplier<Optional<String>> storageFailure) {
         this.leadership = leadership;
-        this.receiver = receiver;
+        this.replica = replica;
         this.identity = identity;
         this.storageFailure = storageFailure;
     }
@@ -52,7 +49,7 @@ public final class MemberReadiness {
         if (!identity.load().isComplete()) {
             return Optional.of("This node lacks entries, and is being refilled");
         }
-        boolean isReady = hasLed || receiver.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;
+        boolean isReady = hasLed || replica.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;
         return isReady ? Optional.empty() : Optional.of("This node has not caught up with a primary since its start");
     }
 }

@@ -1,5 +1,7 @@
 package io.replicatedlog.secondary;
 
+import static java.util.logging.Level.FINE;
+
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
@@ -18,6 +20,7 @@ import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.secondary.EpochGuard.Caller;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
@@ -26,8 +29,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
+import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
 
 /**
@@ -44,12 +49,16 @@ import java.util.random.RandomGenerator;
  */
 public final class Replica {
 
+    private static final Logger LOG = Logger.getLogger(Replica.class.getName());
+
     private final Log log;
     private final IdentityStore store;
     private final CommittedOffset committed;
     private final Runnable requireResponsive;
     private final Listener listener;
     private final RandomGenerator random;
+    private final Clock clock;
+    private final int recordVersion;
 
     /** Decides which callers are accepted, and stores votes and epochs. Changes them under the monitor. */
     private final EpochGuard epochGuard;
@@ -69,9 +78,18 @@ public final class Replica {
     /** The state of the other nodes as reported by the primary; empty before the first call to this process. */
     private volatile Optional<Holdings> holdings = Optional.empty();
 
+    /** The number of the primary's calls that this process has answered. */
+    private final AtomicLong calls = new AtomicLong();
+
+    /** The time of the last answered call, on the monotonic clock; empty before the first. */
+    private volatile OptionalLong calledAtMs = OptionalLong.empty();
+
+    /** Set once this process has had everything that its primary had committed; never reset. */
+    private volatile boolean hasCaughtUp;
+
     /**
-     * Receives the effects of other nodes' calls. Called under the replica's monitor: must neither wait nor call other
-     * nodes.
+     * Receives the effects of other nodes' calls. Called under the replica's monitor, unless a method says otherwise:
+     * must neither wait nor call other nodes.
      */
     public interface Listener {
 
@@ -98,6 +116,14 @@ public final class Replica {
 
         /** Committed entries are trimmed next: this is the last moment to read them. */
         default void trims() {}
+
+        /** Readers may see more entries. Called without the monitor. */
+        default void moved() {}
+
+        /** Returns whether this node offers to replace the primary of an epoch. Called without the monitor. */
+        default boolean offersToReplace(Epoch epoch) {
+            return false;
+        }
     }
 
     /** The state of a replica. */
@@ -132,6 +158,7 @@ public final class Replica {
      * @param requireResponsive throws a {@link StorageException} while the disk does not answer, so that calls do not
      *     pile up
      * @param random draws the numbers of refills
+     * @param recordVersion the highest version of records that this node agrees to
      */
     public Replica(
             Log log,
@@ -140,13 +167,17 @@ public final class Replica {
             Runnable requireResponsive,
             Listener listener,
             RandomGenerator random,
-            ReorderBounds bounds) {
+            ReorderBounds bounds,
+            Clock clock,
+            int recordVersion) {
         this.log = log;
         this.store = store;
         this.committed = committed;
         this.requireResponsive = requireResponsive;
         this.listener = listener;
         this.random = random;
+        this.clock = clock;
+        this.recordVersion = recordVersion;
         this.epochGuard = new EpochGuard(store);
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         this.comparison = new LogComparison(log, committed, epochGuard);
@@ -156,16 +187,36 @@ public final class Replica {
     // --- Batches of the primary
 
     /**
-     * Stores a batch from the primary durably. The steps are those of the receiver of AppendEntries (Ongaro and
-     * Ousterhout, 2014, figure 2).
+     * Stores a batch from the primary durably. Then counts the call and wakes readers.
      *
-     * @return everything below its end is durable here and identical to the primary's log
+     * @return the answer: everything below its end is durable here and identical to the primary's log
      * @throws ReplicationRefusedException if this caller must not write here; the log is unchanged
      * @throws MismatchException if this log differs from the caller's before the batch
      * @throws LogFullException if the disk is full; the log lacks the whole batch
      * @throws StorageException if the entries could not be made durable, or the storage was reopened meanwhile
      */
     public Acknowledgement receive(Batch batch) {
+        Status before = status();
+        Acknowledgement acknowledgement = storeBatch(batch);
+        calledAtMs = OptionalLong.of(clock.nowMs());
+        calls.incrementAndGet();
+        if (acknowledgement.isComplete() && acknowledgement.end() >= Math.max(batch.start(), batch.committed())) {
+            hasCaughtUp = true;
+        }
+        listener.moved();
+        LOG.log(
+                FINE,
+                () -> "Received " + batch.records().count() + " entries from "
+                        + batch.records().first() + " on; end is " + acknowledgement.end());
+        if (!before.currentEpoch().equals(Optional.of(batch.currentEpoch()))) {
+            LOG.info("Following primary " + batch.primary() + " in " + batch.currentEpoch() + ", from offset "
+                    + before.end() + " on");
+        }
+        return acknowledgement.with(listener.offersToReplace(batch.currentEpoch()), recordVersion);
+    }
+
+    /** The steps are those of the receiver of AppendEntries (Ongaro and Ousterhout, 2014, figure 2). */
+    private Acknowledgement storeBatch(Batch batch) {
         requireResponsive.run();
         Caller caller = Caller.of(batch);
         long incarnation;
@@ -313,7 +364,9 @@ public final class Replica {
             entries.forEach(matchedLog::append);
         }
         long end = log.force();
-        return new Acknowledgement(store.load().node(), end, 0);
+        Acknowledgement acknowledgement = new Acknowledgement(store.load().node(), end, 0);
+        listener.moved();
+        return acknowledgement;
     }
 
     /** Forgets everything about the primary's log before following another one. */
@@ -562,6 +615,22 @@ public final class Replica {
                 ? log.readIntact(from, previousEpoch, (int) Math.min(end - from, Integer.MAX_VALUE), maxBytes)
                 : Records.empty(from);
         return store.load().isOf(id) ? intact : Records.empty(from); // checked after reading, as above
+    }
+
+    /** The time since the primary's last call, in seconds; empty before the first call to this process. */
+    public OptionalLong secondsSinceCall() {
+        OptionalLong then = calledAtMs;
+        return then.isPresent() ? OptionalLong.of((clock.nowMs() - then.getAsLong()) / 1_000) : OptionalLong.empty();
+    }
+
+    /** Returns whether this process has once had everything that its primary had committed. */
+    public boolean hasCaughtUp() {
+        return hasCaughtUp;
+    }
+
+    /** The number of the primary's calls that this process has answered. */
+    public long calls() {
+        return calls.get();
     }
 
     public Status status() {

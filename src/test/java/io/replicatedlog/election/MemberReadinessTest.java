@@ -8,7 +8,6 @@ import io.replicatedlog.election.SampleNode.Configured;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.storage.Identity;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -16,10 +15,9 @@ import org.junit.jupiter.api.Test;
 class MemberReadinessTest {
 
     private final SampleNode node = new SampleNode(Configured.PLAIN);
-    private final Receiver receiver = new Receiver(node.replica, () -> {}, epoch -> false, 1, node.time);
     private Optional<String> storageFailure = Optional.empty();
     private final MemberReadiness readiness =
-            new MemberReadiness(node.leadership, receiver, node.identity, () -> storageFailure);
+            new MemberReadiness(node.leadership, node.replica, node.identity, () -> storageFailure);
 
     private void startAsMember() {
         node.holding("a").storesMembers(3);
@@ -62,7 +60,7 @@ class MemberReadinessTest {
     void shouldBeReadyOnceItHasEverythingThatIsCommitted() {
         startAsMember();
         Batch level = node.heartbeat(2, LAST_EPOCH);
-        receiver.receive(new Batch(
+        node.replica.receive(new Batch(
                 level.currentEpoch(),
                 level.previousEpoch(),
                 5,
@@ -78,7 +76,7 @@ class MemberReadinessTest {
                 level.records()));
         assertThat(readiness.obstacle().orElseThrow()).contains("not caught up");
 
-        receiver.receive(level);
+        node.replica.receive(level);
 
         assertThat(readiness.obstacle()).isEmpty();
     }

@@ -37,7 +37,6 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
@@ -126,7 +125,15 @@ final class SampleNode {
                 time,
                 Runnable::run);
         replica = new Replica(
-                log, identity, committed, () -> {}, listener(), new Random(1), new Replica.ReorderBounds(10, 10_000));
+                log,
+                identity,
+                committed,
+                () -> {},
+                listener(),
+                new Random(1),
+                new Replica.ReorderBounds(10, 10_000),
+                time,
+                1);
         Heartbeats heartbeats = new Heartbeats(
                 any -> () -> CompletableFuture.completedFuture(Optional.empty()),
                 500,
@@ -306,7 +313,7 @@ final class SampleNode {
 
     /** Another member sends a batch as the primary of this epoch, which started at the end of this node's log. */
     void receivesHeartbeat(int primary, long epoch) {
-        new Receiver(replica, () -> {}, any -> false, 1, time).receive(heartbeat(primary, epoch));
+        replica.receive(heartbeat(primary, epoch));
     }
 
     Batch heartbeat(int primary, long epoch) {

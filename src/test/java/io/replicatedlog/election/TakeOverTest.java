@@ -16,6 +16,7 @@ import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
 import java.io.UncheckedIOException;
@@ -315,7 +316,9 @@ class TakeOverTest {
                 () -> {},
                 Replica.Listener.NONE,
                 new Random(1),
-                new Replica.ReorderBounds(1, 1));
+                new Replica.ReorderBounds(1, 1),
+                new ManualTime(),
+                1);
     }
 
     /** Copies the whole log on this thread. */

@@ -18,6 +18,7 @@ import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.storage.IdentityFile;
 import io.replicatedlog.storage.IdentityStore;
 import java.io.IOException;
@@ -215,7 +216,15 @@ class ReplicaDurabilityTest extends ReplicaFixture {
             throw StorageException.failed("The call is refused", new IOException("the disk hangs"));
         };
         replica = new Replica(
-                log, store, new CommittedOffset(0), hanging, Replica.Listener.NONE, new Random(1), LARGE_BUFFER);
+                log,
+                store,
+                new CommittedOffset(0),
+                hanging,
+                Replica.Listener.NONE,
+                new Random(1),
+                LARGE_BUFFER,
+                new ManualTime(),
+                1);
 
         assertThatThrownBy(() -> receive(batch(FIRST, 0, 0, ""))).isInstanceOf(StorageException.class);
         assertThatThrownBy(() -> replica.vote(request(5, ONE))).isInstanceOf(StorageException.class);

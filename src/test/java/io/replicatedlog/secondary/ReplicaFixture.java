@@ -18,6 +18,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.storage.IdentityStore;
 import java.net.URI;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ abstract class ReplicaFixture {
         log = hooks.log();
         identity = stored;
         CommittedOffset committed = new CommittedOffset(stored.load().committed());
-        replica = new Replica(log, stored, committed, () -> {}, listener(), new Random(1), bounds);
+        replica = new Replica(log, stored, committed, () -> {}, listener(), new Random(1), bounds, new ManualTime(), 1);
     }
 
     /** Requires that the identity is stored before each notification. */

@@ -103,7 +103,9 @@ class ReplicaRepairTest extends ReplicaFixture {
                     storage::requireResponsive,
                     Replica.Listener.NONE,
                     new Random(1),
-                    LARGE_BUFFER);
+                    LARGE_BUFFER,
+                    new ManualTime(),
+                    1);
         }
 
         private List<Peer> others() {

@@ -73,7 +73,7 @@ class RemoteNode implements Peer {
 
     private Acknowledgement receive(Batch batch) {
         try {
-            Acknowledgement acknowledgement = called.process().receiver().receive(batch);
+            Acknowledgement acknowledgement = called.process().replica().receive(batch);
             called.replicationInvariants.checkLossIsReported(batch);
             called.streamInvariants.checkReceived(batch);
             called.replicationInvariants.acknowledged(batch, acknowledgement);

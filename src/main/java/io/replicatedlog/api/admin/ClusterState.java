@@ -22,7 +22,6 @@ import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
@@ -61,9 +60,6 @@ class ClusterState {
 
     @Inject
     private Replica replica;
-
-    @Inject
-    private Receiver receiver;
 
     @Inject
     private Leadership leadership;
@@ -189,7 +185,7 @@ class ClusterState {
                                 .toString())
                         .orElse(null),
                 memberChanges(),
-                boxed(receiver.secondsSinceCall()),
+                boxed(replica.secondsSinceCall()),
                 status.currentEpoch()
                         .map(currentEpoch -> currentEpoch.logId().toString())
                         .orElse(null),

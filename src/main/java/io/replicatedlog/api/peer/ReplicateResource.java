@@ -20,7 +20,6 @@ import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -56,9 +55,6 @@ public class ReplicateResource {
     private Replica replica;
 
     @Inject
-    private Receiver receiver;
-
-    @Inject
     private Leadership leadership;
 
     @Inject
@@ -75,7 +71,7 @@ public class ReplicateResource {
     @Consumes(Batch.MEDIA_TYPE)
     public CompletionStage<Response> batch(InputStream body) throws IOException {
         return block.pass(() -> bodies.readRecords(body, ReplicateResource::batch)
-                        .thenApply(batch -> acknowledge(receiver.receive(batch))))
+                        .thenApply(batch -> acknowledge(replica.receive(batch))))
                 .exceptionally(ProblemMapper::answer);
     }
 
@@ -102,7 +98,7 @@ public class ReplicateResource {
                 .currentEpoch()
                 .map(currentEpoch -> currentEpoch.number())
                 .orElse(0L);
-        return acknowledge(receiver.receive(request.sender(), request.entries(followed)));
+        return acknowledge(replica.receive(request.sender(), request.entries(followed)));
     }
 
     // The paths /promise, /question and /stand have the names of earlier versions, for rolling upgrades.
