@@ -12,7 +12,6 @@ import io.replicatedlog.primary.Acknowledgements;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
-import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.Backoff;
 import io.replicatedlog.primary.GroupCommit;
 import io.replicatedlog.primary.IdempotencyWindow;
@@ -43,6 +42,7 @@ import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfig.Failover;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.Scheduler;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
@@ -481,7 +481,7 @@ public final class ReplicatedLogNode {
      *
      * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
      * @return as {@link PrimaryLog#append}
-     * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
+     * @throws RequestRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
      */
     public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
         return intake.take(request -> request.append(append, timeoutMs));

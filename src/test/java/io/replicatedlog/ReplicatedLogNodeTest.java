@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.primary.Append;
-import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Member;
@@ -19,6 +18,7 @@ import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfigReader;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.tracing.Tracing;
 import java.lang.reflect.Proxy;
@@ -77,7 +77,7 @@ class ReplicatedLogNodeTest {
         readOnlyMode.enter(Cause.QUORUM, "no quorum: 1 of 3");
 
         assertThatThrownBy(() -> append("a", 1, OptionalInt.empty()))
-                .isInstanceOf(AppendRefusedException.class)
+                .isInstanceOf(RequestRefusedException.class)
                 .hasMessageContaining("no quorum: 1 of 3");
 
         assertThat(node.storage().log().end()).isZero();

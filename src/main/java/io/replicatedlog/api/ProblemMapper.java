@@ -10,12 +10,8 @@ import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
-import io.replicatedlog.primary.AppendInDoubtException;
-import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.EndMovedException;
-import io.replicatedlog.primary.MembersInDoubtException;
-import io.replicatedlog.primary.MembersUnchangedException;
-import io.replicatedlog.primary.NotCommittedException;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotConfirmedException;
@@ -23,6 +19,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.TooManyReadersException;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.streams.IndexBehindException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.container.ResourceInfo;
@@ -50,8 +47,8 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
     /** The expected exceptions. No class is a subclass of another one, so the order does not matter. */
     private static final List<Rule<?>> RULES = List.of(
             on(BadRequestProblem.class, bad -> Problem.of(bad.type(), bad.getMessage())),
-            on(AppendRefusedException.class, refused -> Problem.of(type(refused.reason()), refused.getMessage())),
-            on(AppendInDoubtException.class, ProblemMapper::outcomeUnknown),
+            on(RequestRefusedException.class, refused -> Problem.of(type(refused.reason()), refused.getMessage())),
+            on(InDoubtException.class, doubt -> Problem.of(ProblemType.OUTCOME_UNKNOWN, doubt.getMessage())),
             on(LogFullException.class, full -> Problem.of(ProblemType.LOG_FULL, full.getMessage())),
             on(
                     StorageException.class,
@@ -72,15 +69,12 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
                     other -> Problem.of(ProblemType.LOG_REPLACED, other.getMessage())
                             .with("logId", other.present().toString())),
             on(IndexBehindException.class, behind -> Problem.of(ProblemType.NOT_READY, behind.getMessage())),
-            on(NotCommittedException.class, beyond -> Problem.of(ProblemType.BEYOND_COMMITTED, beyond.getMessage())),
             on(
                     TrimmedException.class,
                     trimmed -> Problem.of(ProblemType.TRIMMED, trimmed.getMessage() + "; read from there")
                             .with("start", trimmed.start())),
             on(MismatchException.class, ProblemMapper::mismatch),
             on(ReplicationRefusedException.class, ProblemMapper::refused),
-            on(MembersUnchangedException.class, not -> Problem.of(ProblemType.MEMBERS_UNCHANGED, not.getMessage())),
-            on(MembersInDoubtException.class, doubt -> Problem.of(ProblemType.OUTCOME_UNKNOWN, doubt.getMessage())),
             on(IOException.class, ProblemMapper::incomplete));
 
     /** Creates the problem for exceptions of one class. */
@@ -140,7 +134,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
                 .orElseGet(() -> unexpected(failure));
     }
 
-    private static ProblemType type(AppendRefusedException.Reason reason) {
+    private static ProblemType type(RequestRefusedException.Reason reason) {
         return switch (reason) {
             case READ_ONLY -> ProblemType.READ_ONLY;
             case TOO_MANY_WAITING -> ProblemType.TOO_MANY_WAITING;
@@ -149,6 +143,8 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case KEY_REUSED -> ProblemType.KEY_REUSED;
             case KEY_FORGOTTEN -> ProblemType.KEY_FORGOTTEN;
             case TOO_MANY_STREAMS -> ProblemType.TOO_MANY_STREAMS;
+            case NOT_COMMITTED -> ProblemType.BEYOND_COMMITTED;
+            case MEMBERS_UNCHANGED -> ProblemType.MEMBERS_UNCHANGED;
         };
     }
 
@@ -162,13 +158,6 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case FURTHER -> ProblemType.FURTHER;
             case DIVERGED -> ProblemType.DIVERGED;
         };
-    }
-
-    private static Problem outcomeUnknown(AppendInDoubtException unknown) {
-        return Problem.of(
-                ProblemType.OUTCOME_UNKNOWN,
-                unknown.getMessage() + "; send it again if it has an Idempotency-Key, otherwise read the log to see"
-                        + " whether it is there");
     }
 
     private static Problem endMoved(EndMovedException moved) {

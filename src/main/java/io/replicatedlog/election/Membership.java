@@ -1,8 +1,7 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.election.MemberChanges.Standing;
-import io.replicatedlog.primary.MembersInDoubtException;
-import io.replicatedlog.primary.MembersUnchangedException;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.Member;
@@ -10,6 +9,7 @@ import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.runtime.RequestRefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -69,8 +69,8 @@ public final class Membership {
     /**
      * Makes a node a learner. Does nothing if it is a learner or a member.
      *
-     * @return fails with a {@link MembersUnchangedException}, without a change, if the node cannot be added; with
-     *     a {@link MembersInDoubtException} if this node steps down during the change
+     * @return fails with a {@link RequestRefusedException}, without a change, if the node cannot be added; with
+     *     an {@link InDoubtException} if this node steps down during the change
      */
     public CompletionStage<Outcome> add(Member node) {
         Members before = present();
@@ -78,7 +78,8 @@ public final class Membership {
             return done(node);
         }
         if (before.receivers(self).size() + 1 >= Members.MOST) {
-            throw new MembersUnchangedException("A log has at most " + Members.MOST + " members and learners");
+            throw RequestRefusedException.membersUnchanged(
+                    "A log has at most " + Members.MOST + " members and learners");
         }
         CompletableFuture<Optional<UUID>> introduced = new CompletableFuture<>();
         environment
@@ -102,8 +103,9 @@ public final class Membership {
             Optional<Member> alias = present().withId(position.node());
             boolean isSelf = position.node().equals(parts.identity().load().node());
             if (alias.isPresent() || isSelf) {
-                throw new MembersUnchangedException(node + " and " + alias.orElse(self) + " are the same node, "
-                        + position.node() + ", or one has a copy of the other's data directory");
+                throw RequestRefusedException.membersUnchanged(
+                        node + " and " + alias.orElse(self) + " are the same node, " + position.node()
+                                + ", or one has a copy of the other's data directory");
             }
             return Optional.of(position.node());
         }
@@ -112,7 +114,7 @@ public final class Membership {
                 && led.reason() == Reason.LED
                 && led.currentEpoch().equals(parts.primaryLog().currentEpoch());
         if (followsThisPrimary) {
-            throw new MembersUnchangedException(node + " already follows this primary: it is one of "
+            throw RequestRefusedException.membersUnchanged(node + " already follows this primary: it is one of "
                     + present().list() + " under another URL, or was removed a moment ago");
         }
         boolean knowsThisLog = cause instanceof ReplicationRefusedException refused
@@ -121,7 +123,7 @@ public final class Membership {
                         .filter(currentEpoch -> parts.identity().load().isOf(currentEpoch.logId()))
                         .isPresent();
         if (!knowsThisLog) {
-            throw new MembersUnchangedException(node + " cannot be added: "
+            throw RequestRefusedException.membersUnchanged(node + " cannot be added: "
                     + (cause instanceof ReplicationRefusedException
                             ? cause.getMessage() + ". Move its data directory away first"
                             : Failure.describe(cause) + ". Start the node first, with the cluster's secret"));
@@ -132,16 +134,17 @@ public final class Membership {
     /**
      * Removes a member or learner. Does nothing if the node is neither.
      *
-     * @return fails with a {@link MembersUnchangedException}, without a change, if the node cannot be removed;
-     *     with a {@link MembersInDoubtException} if this node steps down during the change
+     * @return fails with a {@link RequestRefusedException}, without a change, if the node cannot be removed;
+     *     with an {@link InDoubtException} if this node steps down during the change
      */
     public CompletionStage<Outcome> remove(Member node) {
         Members before = present();
         if (before.list().equals(List.of(node))) {
-            throw new MembersUnchangedException(node + " is the last member; a log needs at least one");
+            throw RequestRefusedException.membersUnchanged(node + " is the last member; a log needs at least one");
         }
         if (node.equals(self)) {
-            throw new MembersUnchangedException("The primary cannot remove itself; transfer leadership first");
+            throw RequestRefusedException.membersUnchanged(
+                    "The primary cannot remove itself; transfer leadership first");
         }
         return change(
                 node, members -> members.contains(node) || members.isLearner(node) ? members.left(node) : members);
@@ -150,7 +153,7 @@ public final class Membership {
     private Members present() {
         return parts.primaryLog()
                 .members()
-                .orElseThrow(() -> new MembersUnchangedException("This node is not the primary"));
+                .orElseThrow(() -> RequestRefusedException.membersUnchanged("This node is not the primary"));
     }
 
     /**
@@ -177,7 +180,7 @@ public final class Membership {
                 changed.run();
             }
             awaitInstalled(node, next.version().epoch(), deadlineMs, outcome);
-        } catch (MembersUnchangedException e) {
+        } catch (RequestRefusedException e) {
             if (environment.clock().nowMs() >= deadlineMs
                     || parts.primaryLog().currentEpoch().isEmpty()) {
                 outcome.completeExceptionally(e);
@@ -195,7 +198,7 @@ public final class Membership {
         Optional<Members> members =
                 parts.primaryLog().members().filter(now -> now.version().epoch() == epoch);
         if (members.isEmpty()) {
-            outcome.completeExceptionally(new MembersInDoubtException());
+            outcome.completeExceptionally(InDoubtException.ofMembers());
         } else if (isInstalled || environment.clock().nowMs() >= deadlineMs) {
             outcome.complete(new Outcome(node, MemberChanges.standing(members.get(), node), isInstalled));
         } else {

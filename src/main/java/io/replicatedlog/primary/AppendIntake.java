@@ -1,12 +1,14 @@
 package io.replicatedlog.primary;
 
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -25,16 +27,19 @@ public record AppendIntake(
         int maxWaitMs,
         Runnable moved) {
 
+    private static final Set<Reason> FINAL_REASONS =
+            Set.of(Reason.KEY_REUSED, Reason.KEY_FORGOTTEN, Reason.TOO_MANY_STREAMS);
+
     /**
      * Runs the appends of one request. Their outcomes complete later, when {@link PrimaryLog#force} and
      * {@link PrimaryLog#acknowledge} have counted enough nodes.
      *
-     * @throws AppendRefusedException if the log is read-only; nothing was stored
+     * @throws RequestRefusedException if the log is read-only; nothing was stored
      */
     public <T> T take(Function<Request, T> appends) {
         // Check that the log is writable.
         readOnlyMode.reason().ifPresent(reason -> {
-            throw new AppendRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
+            throw new RequestRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
 
         // For each append: check, append and register the waiter, under the monitor of the PrimaryLog.
@@ -77,11 +82,11 @@ public record AppendIntake(
          * Accepts the next append. {@link PrimaryLog#append(Append, long)} lists the refusals.
          *
          * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
-         * @throws AppendRefusedException also if an earlier append must be repeated first
+         * @throws RequestRefusedException also if an earlier append must be repeated first
          */
         public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
             if (isStopped) {
-                throw new AppendRefusedException(
+                throw new RequestRefusedException(
                         Reason.SKIPPED,
                         "An earlier append of this request has failed for now; send both again, in the same order");
             }
@@ -99,8 +104,8 @@ public record AppendIntake(
 
     /** Returns whether a client gives an append up after this failure, and does not repeat it. */
     private static boolean isFinal(RuntimeException failure) {
-        return failure instanceof AppendRefusedException refused
-                ? refused.reason().isFinal()
+        return failure instanceof RequestRefusedException refused
+                ? FINAL_REASONS.contains(refused.reason())
                 : failure instanceof EndMovedException
                         || failure instanceof StreamMovedException
                         || failure instanceof OtherLogException;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.runtime.RequestRefusedException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -186,15 +187,15 @@ public final class IdempotencyWindow {
      * @param end of the log
      * @param nowMs on the monotonic clock
      * @return empty if there is none
-     * @throws AppendRefusedException if the earlier append had other messages, if the keys have not been read yet, or
+     * @throws RequestRefusedException if the earlier append had other messages, if the keys have not been read yet, or
      *     if the key may have been forgotten and the client says that it repeats the append
      */
     synchronized Optional<Known> find(Append append, long end, long nowMs) {
         forget(end, nowMs);
         Known earlier = known.get(append.key());
         if (!isComplete() || earlier != null && earlier.digest() == null) {
-            throw new AppendRefusedException(
-                    AppendRefusedException.Reason.READ_ONLY,
+            throw new RequestRefusedException(
+                    RequestRefusedException.Reason.READ_ONLY,
                     "The new primary is still reading the used Idempotency-Keys; try again in a moment");
         }
         if (earlier != null && isOver(earlier, end, nowMs)) {
@@ -209,8 +210,8 @@ public final class IdempotencyWindow {
         if (earlier.digest().hasRemaining()
                 && !earlier.digest()
                         .equals(digest(append.messages(), append.streams().names()))) {
-            throw new AppendRefusedException(
-                    AppendRefusedException.Reason.KEY_REUSED,
+            throw new RequestRefusedException(
+                    RequestRefusedException.Reason.KEY_REUSED,
                     "This Idempotency-Key was used for " + earlier.count() + " other "
                             + (earlier.count() == 1 ? "message" : "messages") + " from offset " + earlier.first()
                             + " on; use a new key for each append, and the same body when you repeat one");
@@ -222,8 +223,8 @@ public final class IdempotencyWindow {
     private void requireAllKnown(long since, long end) {
         long from = since > replaced && since <= end ? since : 0;
         if (from < knownFrom) {
-            throw new AppendRefusedException(
-                    AppendRefusedException.Reason.KEY_FORGOTTEN,
+            throw new RequestRefusedException(
+                    RequestRefusedException.Reason.KEY_FORGOTTEN,
                     "Unknown Idempotency-Key; only keys of appends from offset " + knownFrom
                             + " on are remembered: read the log from offset " + from
                             + " on. If the message is missing, send it again with the end of what you have"

@@ -7,7 +7,6 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
@@ -20,6 +19,8 @@ import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.NamedStreams;
@@ -148,7 +149,7 @@ public final class PrimaryLog {
      *
      * @param deadlineMs when to stop waiting, on the clock of {@link PendingAppends#expire}
      * @return the append, with the outcome of the last of the entries
-     * @throws AppendRefusedException if too many appends are waiting, no epoch is established, this log is closed, the
+     * @throws RequestRefusedException if too many appends are waiting, no epoch is established, this log is closed, the
      *     key was used for other messages or may have been forgotten, or the keys of earlier epochs have not been read
      *     yet; nothing was stored
      * @throws OtherLogException if the client expects another log; nothing was stored
@@ -169,7 +170,7 @@ public final class PrimaryLog {
         }
         try {
             return lookUpAndAccept(append, deadlineMs, only);
-        } catch (AppendRefusedException e) {
+        } catch (RequestRefusedException e) {
             if (e.reason() != Reason.TOO_MANY_STREAMS) {
                 throw e;
             }
@@ -230,12 +231,12 @@ public final class PrimaryLog {
 
     private void requireAccepting(Append append, Optional<Epoch> only) {
         if (closed) {
-            throw new AppendRefusedException(Reason.STOPPING, "This node is stopping; try again in a moment");
+            throw new RequestRefusedException(Reason.STOPPING, "This node is stopping; try again in a moment");
         }
         requireEstablished();
         WriteQuorum w = append.w();
         if (pending.size(w) >= settings.maxWaiting()) {
-            throw new AppendRefusedException(
+            throw new RequestRefusedException(
                     Reason.TOO_MANY_WAITING,
                     "The limit of " + settings.maxWaiting() + " appends that wait for " + w.nodes()
                             + " nodes is reached (replicatedlog.max-waiting-appends); try again later or with a"
@@ -243,7 +244,7 @@ public final class PrimaryLog {
         }
         Epoch epoch = current.id();
         if (!only.orElse(epoch).equals(epoch)) {
-            throw new AppendRefusedException(Reason.READ_ONLY, "The epoch ended during this request; try again");
+            throw new RequestRefusedException(Reason.READ_ONLY, "The epoch ended during this request; try again");
         }
         UUID logId = epoch.logId();
         if (!append.logId().orElse(logId).equals(logId)) {
@@ -501,8 +502,8 @@ public final class PrimaryLog {
      *
      * @param before the new start; at or below the present start, nothing is trimmed
      * @return the start of the log
-     * @throws NotCommittedException if the offset is above the committed one; nothing was trimmed
-     * @throws AppendRefusedException if no epoch is established; nothing was trimmed
+     * @throws RequestRefusedException if the offset is above the committed one, or no epoch is established; nothing
+     *     was trimmed
      * @throws io.replicatedlog.log.LogFullException if the disk has no space to store the new start; nothing was
      *     trimmed
      * @throws io.replicatedlog.log.StorageException if that failed
@@ -513,7 +514,7 @@ public final class PrimaryLog {
             requireEstablished();
             long committed = commitment.offset(); // never falls, also under the next primary
             if (before > committed) {
-                throw new NotCommittedException(committed, "be trimmed up to offset " + before);
+                throw RequestRefusedException.notCommitted(committed, "be trimmed up to offset " + before);
             }
             tails.beforeTrim();
             log.trim(before);
@@ -536,8 +537,8 @@ public final class PrimaryLog {
      *
      * @param change returns the next list for the present one; the same list if there is nothing to change
      * @return the list that counts now
-     * @throws MembersUnchangedException if the list cannot be changed now; it has not changed
-     * @throws MembersInDoubtException if the epoch ended while the list was stored
+     * @throws RequestRefusedException if the list cannot be changed now; it has not changed
+     * @throws InDoubtException if the epoch ended while the list was stored
      * @throws io.replicatedlog.log.StorageException if the list could not be stored; whether it counts is known later
      */
     public Members changeMembers(UnaryOperator<Members> change) {
@@ -556,10 +557,10 @@ public final class PrimaryLog {
             Identity now = identity.update(known -> known.isOf(epoch.id()) ? known.changed(next) : known);
             synchronized (this) {
                 if (!now.members().equals(Optional.of(next))) {
-                    throw new MembersUnchangedException("This node is no longer the primary");
+                    throw RequestRefusedException.membersUnchanged("This node is no longer the primary");
                 }
                 if (epoch != current) {
-                    throw new MembersInDoubtException();
+                    throw InDoubtException.ofMembers();
                 }
                 epoch.change(next);
                 rounds.change(epoch.others());
@@ -583,15 +584,16 @@ public final class PrimaryLog {
      */
     private void requireChangeable(PrimaryEpoch epoch) {
         if (epoch == null || !epoch.isEstablished()) {
-            throw new MembersUnchangedException("This node is not the primary");
+            throw RequestRefusedException.membersUnchanged("This node is not the primary");
         }
         if (!epoch.isInstalled()) {
-            throw new MembersUnchangedException("The last change of the members is still in progress: a majority of "
-                    + epoch.members().list() + " has not stored it yet");
+            throw RequestRefusedException.membersUnchanged(
+                    "The last change of the members is still in progress: a majority of "
+                            + epoch.members().list() + " has not stored it yet");
         }
         if (pending.held().heldByMajority() < commitment.offset()) {
-            throw new MembersUnchangedException("Too few of " + epoch.members().list()
-                    + " hold all committed entries; wait until they have caught up");
+            throw RequestRefusedException.membersUnchanged("Too few of "
+                    + epoch.members().list() + " hold all committed entries; wait until they have caught up");
         }
     }
 
@@ -717,10 +719,10 @@ public final class PrimaryLog {
         return epoch != null && epoch.isEstablished();
     }
 
-    /** @throws AppendRefusedException unless this node has an established epoch */
+    /** @throws RequestRefusedException unless this node has an established epoch */
     private void requireEstablished() {
         if (!isEstablished()) {
-            throw new AppendRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
+            throw new RequestRefusedException(Reason.READ_ONLY, "The primary is recovering; try again in a moment");
         }
     }
 
@@ -763,7 +765,7 @@ public final class PrimaryLog {
         current = null;
         commitment.end();
         window.release(commitment.offset()); // the next primary may replace uncommitted entries
-        return withReads(pending.fail(new AppendInDoubtException(why)), "This node is no longer the primary");
+        return withReads(pending.fail(InDoubtException.ofAppend(why)), "This node is no longer the primary");
     }
 
     private boolean isCurrent(Epoch epoch) {
@@ -816,7 +818,7 @@ public final class PrimaryLog {
             closed = true;
             waiting = pending.size();
             answers = withReads(
-                    pending.failWaiters(new AppendInDoubtException("The node stopped while this append waited")),
+                    pending.failWaiters(InDoubtException.ofAppend("The node stopped while this append waited")),
                     "The node is stopping");
         }
         answers.run();

@@ -16,6 +16,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.Scheduler;
 import java.util.Collection;
 import java.util.Comparator;
@@ -177,7 +178,7 @@ public final class Replication implements SecondaryReplicator.Listener {
     /**
      * Changes the members by one node, and updates the replicators. A removed node receives the new list, if it answers.
      *
-     * @throws MembersUnchangedException if that cannot be done now
+     * @throws RequestRefusedException if that cannot be done now
      */
     public Members change(UnaryOperator<Members> change) {
         Members next = log.changeMembers(before -> requireMajority(change.apply(before)));
@@ -203,7 +204,7 @@ public final class Replication implements SecondaryReplicator.Listener {
                 .filter(this::isHealthyFollower)
                 .toList();
         if (1 + following.size() < Quorum.majority(next.list().size())) {
-            throw new MembersUnchangedException("Refused: only " + (1 + following.size()) + " of "
+            throw RequestRefusedException.membersUnchanged("Refused: only " + (1 + following.size()) + " of "
                     + next.list().size()
                     + " members would follow the primary; "
                     + Quorum.majority(next.list().size())
@@ -218,7 +219,7 @@ public final class Replication implements SecondaryReplicator.Listener {
             try {
                 change(members -> members.isLearner(learner) ? members.joined(learner) : members);
                 LOG.info(() -> learner + " holds the log and is now a member; members: " + members());
-            } catch (MembersUnchangedException | MembersInDoubtException e) {
+            } catch (RequestRefusedException | InDoubtException e) {
                 LOG.log(FINE, e, () -> learner + " cannot become a member yet");
             }
         }

@@ -9,6 +9,8 @@ import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.storage.Note;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -84,13 +86,20 @@ public final class Retention {
                 LOG.fine(() -> "Retention trimmed the log; it now starts at offset " + allowed);
             });
             failure = Optional.empty();
-        } catch (AppendRefusedException | TrimmedException e) {
-            LOG.log(FINE, "Retention skipped: the epoch has ended, or another trim came first", e);
         } catch (ReplicatedLogException e) {
-            boolean isNew = !failure.equals(Optional.of(e.getClass()));
-            failure = Optional.of(e.getClass());
-            LOG.log(isNew ? WARNING : FINE, "Retention cannot trim the log; retrying: " + e.getMessage());
+            report(e);
         }
+    }
+
+    private void report(ReplicatedLogException e) {
+        boolean isEpochOver = e instanceof RequestRefusedException refused && refused.reason() == Reason.READ_ONLY;
+        if (isEpochOver || e instanceof TrimmedException) {
+            LOG.log(FINE, "Retention skipped: the epoch has ended, or another trim came first", e);
+            return;
+        }
+        boolean isNew = !failure.equals(Optional.of(e.getClass()));
+        failure = Optional.of(e.getClass());
+        LOG.log(isNew ? WARNING : FINE, "Retention cannot trim the log; retrying: " + e.getMessage());
     }
 
     /** The end of the oldest entries that together have at most this number of bytes, so at least the limit is kept. */

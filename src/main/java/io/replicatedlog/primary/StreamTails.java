@@ -1,7 +1,8 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.streams.LastOffsets;
 import io.replicatedlog.streams.NamedStreams;
 import java.util.ArrayDeque;
@@ -117,11 +118,11 @@ final class StreamTails {
      * @param start of the log
      * @param end of the log; a client that expects more has read another log
      * @throws StreamMovedException if a stream has other entries than expected
-     * @throws AppendRefusedException if the streams are not known yet, or there are too many
+     * @throws RequestRefusedException if the streams are not known yet, or there are too many
      */
     void check(AppendStreams streams, Lookup lookup, long start, long end) {
         if (!streams.expected().isEmpty() && !isKnown(lookup)) {
-            throw new AppendRefusedException(
+            throw new RequestRefusedException(
                     Reason.READ_ONLY,
                     "The primary is still reading the streams, and cannot check a condition; try again in a moment");
         }
@@ -145,7 +146,7 @@ final class StreamTails {
         LastOffsets known = lookup.last();
         long unindexed = created.stream().filter(first -> first >= known.end()).count();
         if (more > 0 && known.streams() + unindexed + more > maxStreams) {
-            throw new AppendRefusedException(
+            throw new RequestRefusedException(
                     Reason.TOO_MANY_STREAMS,
                     "The log has " + maxStreams
                             + " streams, the limit (replicatedlog.max-streams); append to one of them, or raise"

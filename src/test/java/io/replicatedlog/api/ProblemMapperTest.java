@@ -9,14 +9,13 @@ import io.replicatedlog.http.Problem.Appended;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AppendInDoubtException;
-import io.replicatedlog.primary.AppendRefusedException;
-import io.replicatedlog.primary.MembersInDoubtException;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.reading.TooManyReadersException;
+import io.replicatedlog.runtime.RequestRefusedException;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -54,10 +53,12 @@ class ProblemMapperTest {
         return Stream.of(
                 arguments(new BadRequestProblem(ProblemType.TOO_LARGE, "split it"), ProblemType.TOO_LARGE),
                 arguments(
-                        new AppendRefusedException(AppendRefusedException.Reason.KEY_REUSED, "a new key"),
+                        new RequestRefusedException(RequestRefusedException.Reason.KEY_REUSED, "a new key"),
                         ProblemType.KEY_REUSED),
-                arguments(new AppendInDoubtException("the node stops"), ProblemType.OUTCOME_UNKNOWN),
-                arguments(new MembersInDoubtException(), ProblemType.OUTCOME_UNKNOWN),
+                arguments(InDoubtException.ofAppend("the node stops"), ProblemType.OUTCOME_UNKNOWN),
+                arguments(RequestRefusedException.notCommitted(3, "be trimmed"), ProblemType.BEYOND_COMMITTED),
+                arguments(RequestRefusedException.membersUnchanged("wait"), ProblemType.MEMBERS_UNCHANGED),
+                arguments(InDoubtException.ofMembers(), ProblemType.OUTCOME_UNKNOWN),
                 arguments(new LogFullException("free disk space"), ProblemType.LOG_FULL),
                 arguments(StorageException.damaged("check the disk"), ProblemType.STORAGE_FAILED),
                 arguments(new TooManyReadersException(1, "wait", "max-readers"), ProblemType.TOO_MANY_READERS),
@@ -93,7 +94,7 @@ class ProblemMapperTest {
         assertThat(document(refused).getString("appended")).isEqualTo("no");
         assertThat(document(refused.withAppended(Appended.UNKNOWN)).getString("appended"))
                 .isEqualTo("unknown");
-        assertThat(document(ProblemMapper.problem(new AppendInDoubtException("the node stops")))
+        assertThat(document(ProblemMapper.problem(InDoubtException.ofAppend("the node stops")))
                         .getString("appended"))
                 .isEqualTo("unknown");
     }

@@ -11,18 +11,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.election.MemberChanges.Standing;
 import io.replicatedlog.election.Membership.Outcome;
 import io.replicatedlog.election.SampleNode.Configured;
-import io.replicatedlog.primary.MembersInDoubtException;
-import io.replicatedlog.primary.MembersUnchangedException;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.LogLines;
+import io.replicatedlog.runtime.RequestRefusedException;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
+import org.assertj.core.api.Condition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Changes of the members; the first of three is the primary. */
 class MembershipTest {
+
+    private static final Condition<Throwable> UNCHANGED = new Condition<>(
+            failure -> failure instanceof RequestRefusedException refused
+                    && refused.reason() == RequestRefusedException.Reason.MEMBERS_UNCHANGED,
+            "the reason MEMBERS_UNCHANGED");
+    private static final Condition<Throwable> UNCHANGED_AS_CAUSE = new Condition<>(
+            failure -> UNCHANGED.matches(failure.getCause()), "a cause with the reason MEMBERS_UNCHANGED");
 
     private final LogLines lines = new LogLines(Leadership.class);
     private final LogLines ofMembership = new LogLines(Membership.class);
@@ -74,7 +82,7 @@ class MembershipTest {
         node.fourth.isUnreachable();
         node.passes(0);
         assertThatThrownBy(unreachable::join)
-                .hasCauseInstanceOf(MembersUnchangedException.class)
+                .has(UNCHANGED_AS_CAUSE)
                 .hasMessageContaining("http://node4:8080 cannot be added: connection refused");
 
         CompletableFuture<Outcome> alias = add(4);
@@ -112,7 +120,7 @@ class MembershipTest {
         node.passes(3 * TIMEOUT_MS);
 
         assertThatThrownBy(removed::join)
-                .hasCauseInstanceOf(MembersUnchangedException.class)
+                .has(UNCHANGED_AS_CAUSE)
                 .hasMessageContaining("only 1 of 2 members would follow");
         assertThat(present()).isEqualTo(before());
     }
@@ -152,7 +160,7 @@ class MembershipTest {
         node.receivesHeartbeat(2, present().version().epoch() + 1);
         node.passes(20);
 
-        assertThatThrownBy(() -> removed.getNow(null)).hasCauseInstanceOf(MembersInDoubtException.class);
+        assertThatThrownBy(() -> removed.getNow(null)).hasCause(InDoubtException.ofMembers());
     }
 
     @Test
@@ -161,14 +169,15 @@ class MembershipTest {
                     node.primaryLog.stepDownBelow(Long.MAX_VALUE, "another primary");
                     return members.left(member(3));
                 }))
-                .isInstanceOf(MembersInDoubtException.class);
+                .isInstanceOf(InDoubtException.class)
+                .hasMessage(InDoubtException.ofMembers().getMessage());
 
         assertThat(node.stored().members().orElseThrow().list()).doesNotContain(member(3));
     }
 
     @Test
     void shouldNotRemoveThePrimary() {
-        assertThatThrownBy(() -> remove(1)).isInstanceOf(MembersUnchangedException.class);
+        assertThatThrownBy(() -> remove(1)).has(UNCHANGED);
     }
 
     @Test

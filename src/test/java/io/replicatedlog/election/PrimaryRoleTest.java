@@ -10,8 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.election.Leadership.Role;
 import io.replicatedlog.election.SampleNode.Configured;
-import io.replicatedlog.primary.AppendInDoubtException;
-import io.replicatedlog.primary.AppendRefusedException;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.LogPosition;
@@ -19,6 +18,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.storage.StorageChange;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +49,7 @@ class PrimaryRoleTest {
             assertThat(batch.currentEpoch()).isEqualTo(currentEpoch);
             assertThat(batch.start()).isEqualTo(2);
         });
-        assertThatThrownBy(() -> node.appends("too early", 1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.appends("too early", 1)).isInstanceOf(RequestRefusedException.class);
         node.second.acknowledges(2);
         node.passes(0);
 
@@ -100,7 +100,7 @@ class PrimaryRoleTest {
 
         assertThat(node.stored().epoch()).isGreaterThan(first);
         assertThat(node.primaryLog.currentEpoch()).isEmpty();
-        assertThatThrownBy(() -> node.appends("d", 1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.appends("d", 1)).isInstanceOf(RequestRefusedException.class);
         node.passes(0);
         assertThat(waiting).isCompletedExceptionally();
     }
@@ -116,9 +116,9 @@ class PrimaryRoleTest {
         assertThat(node.stored().vote()).contains(new Vote(20, node(3)));
         assertThat(node.primaryLog.currentEpoch()).isEmpty();
         assertThat(node.role()).isEqualTo(Role.SECONDARY);
-        assertThatThrownBy(() -> node.appends("too late", 1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.appends("too late", 1)).isInstanceOf(RequestRefusedException.class);
         node.passes(0);
-        assertThatThrownBy(waiting::join).hasCauseInstanceOf(AppendInDoubtException.class);
+        assertThatThrownBy(waiting::join).hasCauseInstanceOf(InDoubtException.class);
         assertThat(node.readOnlyMode.reason().orElseThrow()).contains("no longer the primary", "epoch 20");
         assertThat(lines.at(Level.WARNING)).anyMatch(line -> line.startsWith("No longer primary: "));
     }
@@ -173,7 +173,7 @@ class PrimaryRoleTest {
         node.passes(0);
 
         assertThat(node.primaryLog.currentEpoch()).isEmpty();
-        assertThatThrownBy(waiting::join).hasCauseInstanceOf(AppendInDoubtException.class);
+        assertThatThrownBy(waiting::join).hasCauseInstanceOf(InDoubtException.class);
         assertThat(node.readOnlyMode.reason().orElseThrow()).contains("its storage has failed");
         int before = node.preVotes();
         node.passes(10 * TIMEOUT_MS);

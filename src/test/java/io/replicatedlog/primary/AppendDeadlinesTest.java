@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -77,7 +78,7 @@ class AppendDeadlinesTest {
         for (int i = 0; i < MAX_WAITING; i++) {
             append(2, 100);
         }
-        assertThat(catchThrowableOfType(AppendRefusedException.class, () -> append(2, 100))
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> append(2, 100))
                         .reason())
                 .isEqualTo(Reason.TOO_MANY_WAITING);
 

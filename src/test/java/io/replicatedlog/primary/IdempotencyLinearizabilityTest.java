@@ -8,6 +8,7 @@ import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.SampleStreams;
 import java.net.URI;
@@ -100,7 +101,7 @@ public class IdempotencyLinearizabilityTest {
                     .toCompletableFuture()
                     .join()
                     .offset());
-        } catch (AppendRefusedException e) {
+        } catch (RequestRefusedException e) {
             return e.reason().name();
         } catch (EndMovedException e) {
             return "the end is " + e.end();

@@ -14,11 +14,12 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.SampleStreams;
 import java.io.IOException;
@@ -96,7 +97,7 @@ class KeyReaderTest {
     }
 
     private void assertRefused(String key) {
-        assertThat(catchThrowableOfType(AppendRefusedException.class, () -> append(key))
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> append(key))
                         .reason())
                 .isEqualTo(Reason.READ_ONLY);
     }
@@ -124,7 +125,7 @@ class KeyReaderTest {
         background.run();
 
         assertThat(catchThrowableOfType(
-                                AppendRefusedException.class,
+                                RequestRefusedException.class,
                                 () -> primary.append(keyed("key0", 1, "another"), Long.MAX_VALUE))
                         .reason())
                 .isEqualTo(Reason.KEY_REUSED);

@@ -140,7 +140,7 @@ class PendingAppendsModelTest {
         }
 
         private void fail() {
-            pending.fail(new AppendInDoubtException("replaced")).run();
+            pending.fail(InDoubtException.ofAppend("replaced")).run();
             waiters.stream().filter(Waiter::waits).forEach(waiter -> waiter.failed = true);
             Arrays.fill(ends, 0);
             Arrays.fill(counts, false);

@@ -132,7 +132,7 @@ class PendingAppendsTest {
         CompletableFuture<Outcome> waiter =
                 stopping.await(0, new WriteQuorum(2), NEVER).toCompletableFuture();
 
-        stopping.fail(new AppendInDoubtException("stopped")).run();
+        stopping.fail(InDoubtException.ofAppend("stopped")).run();
 
         assertThat(waiter).isCompletedExceptionally();
     }
@@ -171,7 +171,7 @@ class PendingAppendsTest {
         idle.forced(5);
         idle.acknowledge(secondary(1), 5, true);
         idle.expire(NEVER);
-        idle.fail(new AppendInDoubtException("stopped")).run();
+        idle.fail(InDoubtException.ofAppend("stopped")).run();
 
         assertThat(idle.size()).isZero();
     }

@@ -15,11 +15,12 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Vote;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityFile;
 import io.replicatedlog.storage.IdentityStore;
@@ -47,8 +48,8 @@ class PrimaryLogEpochTest {
         node.establish(FIRST);
         node.start(SEVENTH, 1);
 
-        AppendRefusedException refused =
-                catchThrowableOfType(AppendRefusedException.class, () -> node.append("early", 1));
+        RequestRefusedException refused =
+                catchThrowableOfType(RequestRefusedException.class, () -> node.append("early", 1));
         assertThat(refused.reason()).isEqualTo(Reason.READ_ONLY);
         node.acknowledge(1, FIRST, 0);
         assertThat(primary.canBeEstablished()).as("an answer to another epoch").isFalse();
@@ -215,12 +216,12 @@ class PrimaryLogEpochTest {
 
         assertThat(waiter).isCompletedExceptionally();
         assertThatThrownBy(waiter::join)
-                .hasCauseInstanceOf(AppendInDoubtException.class)
+                .hasCauseInstanceOf(InDoubtException.class)
                 .hasMessageContaining("Another primary");
         assertThat(primary.currentEpoch()).isEmpty();
         assertThat(primary.isEstablished()).isFalse();
         assertThat(node.read(new ReplicationProgress.Call(0, 10, 1_000))).isNull();
-        assertThat(catchThrowableOfType(AppendRefusedException.class, () -> node.append("late", 1))
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> node.append("late", 1))
                         .reason())
                 .isEqualTo(Reason.READ_ONLY);
         assertThat(primary.stepDown(FIRST, "again")).isFalse();
@@ -251,7 +252,7 @@ class PrimaryLogEpochTest {
         assertThat(waiter).isNotDone();
         answers.orElseThrow().run();
         assertThatThrownBy(waiter::join)
-                .hasCauseInstanceOf(AppendInDoubtException.class)
+                .hasCauseInstanceOf(InDoubtException.class)
                 .hasMessageContaining("epoch 3");
         assertThat(primary.stepDownBelow(9, "no epoch")).isEmpty();
     }
@@ -320,7 +321,7 @@ class PrimaryLogEpochTest {
 
         node.establish(SECOND);
 
-        assertThatThrownBy(waiter::join).hasCauseInstanceOf(AppendInDoubtException.class);
+        assertThatThrownBy(waiter::join).hasCauseInstanceOf(InDoubtException.class);
 
         assertThat(primary.held(secondary(1)))
                 .as("acknowledged in another epoch")

@@ -15,8 +15,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.storage.IdentityStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ class PrimaryLogKeysTest {
         node.append(keyed("k", 1, "ab", "c"));
 
         for (Append other : List.of(keyed("k", 1, "ab"), keyed("k", 1, "a", "bc"), keyed("k", 1, "ab", "c", ""))) {
-            assertThat(catchThrowableOfType(AppendRefusedException.class, () -> node.append(other))
+            assertThat(catchThrowableOfType(RequestRefusedException.class, () -> node.append(other))
                             .reason())
                     .isEqualTo(Reason.KEY_REUSED);
         }
@@ -158,7 +159,7 @@ class PrimaryLogKeysTest {
         for (int i = 0; i < MAX_WAITING; i++) {
             node.append("waits", 2);
         }
-        assertThatThrownBy(() -> node.append(keyed("k", 2, "a"))).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.append(keyed("k", 2, "a"))).isInstanceOf(RequestRefusedException.class);
         assertThatThrownBy(() -> node.append(keyed("k", 1, "x".repeat(10_000)))).isInstanceOf(LogFullException.class);
 
         assertThat(node.append(keyed("k", 1, "b")).join().offset()).isEqualTo(3);
@@ -276,7 +277,7 @@ class PrimaryLogKeysTest {
 
     private static void assertForgotten(SamplePrimary node, Append repeated) {
         long end = node.log.end();
-        assertThat(catchThrowableOfType(AppendRefusedException.class, () -> node.append(repeated))
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> node.append(repeated))
                         .reason())
                 .isEqualTo(Reason.KEY_FORGOTTEN);
         assertThat(node.log.end()).isEqualTo(end);

@@ -23,11 +23,12 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.SimulatedDisk;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -72,8 +73,8 @@ class PrimaryLogTest {
             node.append("waits", 2);
         }
 
-        AppendRefusedException refused =
-                catchThrowableOfType(AppendRefusedException.class, () -> node.append("too many", 2));
+        RequestRefusedException refused =
+                catchThrowableOfType(RequestRefusedException.class, () -> node.append("too many", 2));
 
         assertThat(refused.reason()).isEqualTo(Reason.TOO_MANY_WAITING);
         assertThat(primary.end()).isEqualTo(MAX_WAITING);
@@ -90,9 +91,9 @@ class PrimaryLogTest {
         assertThat(primary.close()).isEqualTo(1);
 
         assertThat(waiting).isCompletedExceptionally();
-        assertThatThrownBy(waiting::join).hasCauseInstanceOf(AppendInDoubtException.class);
-        AppendRefusedException refused =
-                catchThrowableOfType(AppendRefusedException.class, () -> node.append("late", 1));
+        assertThatThrownBy(waiting::join).hasCauseInstanceOf(InDoubtException.class);
+        RequestRefusedException refused =
+                catchThrowableOfType(RequestRefusedException.class, () -> node.append("late", 1));
         assertThat(refused.reason()).isEqualTo(Reason.STOPPING);
         assertThat(primary.end()).isEqualTo(1);
         assertThat(primary.close()).isZero();
@@ -176,7 +177,7 @@ class PrimaryLogTest {
         assertThat(node.reset(next))
                 .isEqualTo(new Epoch(next, 2))
                 .isEqualTo(primary.currentEpoch().orElseThrow());
-        assertThatThrownBy(waiter::join).hasCauseInstanceOf(AppendInDoubtException.class);
+        assertThatThrownBy(waiter::join).hasCauseInstanceOf(InDoubtException.class);
         assertThat(pending.size()).isZero();
         assertThat(primary.end()).isZero();
         node.time.setWallClock(0);

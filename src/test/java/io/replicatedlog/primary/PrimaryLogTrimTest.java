@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +47,9 @@ class PrimaryLogTrimTest {
     @Test
     void shouldRefuseToTrimUncommittedEntries() {
         assertThatThrownBy(() -> node.primary.trim(4))
-                .isInstanceOf(NotCommittedException.class)
+                .isInstanceOfSatisfying(
+                        RequestRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Reason.NOT_COMMITTED))
                 .hasMessageContaining("committed only up to offset 3");
 
         assertThat(log.start()).isZero();
@@ -55,7 +59,10 @@ class PrimaryLogTrimTest {
     void shouldRefuseToTrimWithoutAnEpoch() {
         node.primary.stepDown("over");
 
-        assertThatThrownBy(() -> node.primary.trim(1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.primary.trim(1))
+                .isInstanceOfSatisfying(
+                        RequestRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Reason.READ_ONLY));
 
         assertThat(log.start()).isZero();
     }

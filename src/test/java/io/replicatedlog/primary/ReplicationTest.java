@@ -14,6 +14,7 @@ import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.runtime.RequestRefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -112,10 +113,10 @@ class ReplicationTest extends SampleReplication {
         two.fail(new ReplicationRefusedException(
                 Reason.FENCED, "epoch 1 is over", Optional.of(new Epoch(LOG_ID, 3)), 3, 0, Optional.empty()));
 
-        assertThatThrownBy(waiter::join).hasCauseInstanceOf(AppendInDoubtException.class);
+        assertThatThrownBy(waiter::join).hasCauseInstanceOf(InDoubtException.class);
         assertThat(events).containsExactly("fenced 1 by 3, epoch false");
         assertThat(replication.followers()).isZero();
-        assertThatThrownBy(() -> node.append("late", 1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.append("late", 1)).isInstanceOf(RequestRefusedException.class);
     }
 
     @Test

@@ -35,7 +35,7 @@ class SecondaryReplicatorFencingTest extends SampleReplicator {
         peer.fail(refused(Reason.FENCED, Optional.of(new Epoch(LOG_ID, 4)), 4));
 
         assertThat(told).containsExactly("outcome unknown, epoch false", "fenced in epoch 1 by 4");
-        assertThatThrownBy(waiter::join).hasCauseInstanceOf(AppendInDoubtException.class);
+        assertThatThrownBy(waiter::join).hasCauseInstanceOf(InDoubtException.class);
         assertThat(node.primary.currentEpoch()).isEmpty();
         node.time.advance(LONG_MS);
         executor.run();

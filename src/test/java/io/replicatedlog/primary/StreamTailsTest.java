@@ -7,8 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.SampleStreams;
@@ -55,7 +56,7 @@ class StreamTailsTest {
 
         assertThatThrownBy(() -> check("a", 1))
                 .isInstanceOfSatisfying(
-                        AppendRefusedException.class,
+                        RequestRefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.READ_ONLY));
         committed.raise(log.end());
         streams.follow();
@@ -70,13 +71,13 @@ class StreamTailsTest {
 
         assertThatThrownBy(() -> check(List.of("d")))
                 .isInstanceOfSatisfying(
-                        AppendRefusedException.class,
+                        RequestRefusedException.class,
                         refused -> assertThat(refused.reason()).isEqualTo(Reason.TOO_MANY_STREAMS));
         assertThatCode(() -> check(List.of("a", "b"))).doesNotThrowAnyException();
         log.trim(2);
         tails.forgetTrimmed();
         assertThatCode(() -> check(List.of("d", "e"))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> check(List.of("d", "e", "f"))).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> check(List.of("d", "e", "f"))).isInstanceOf(RequestRefusedException.class);
     }
 
     @Test
@@ -99,7 +100,7 @@ class StreamTailsTest {
         committed.raise(log.end());
         tails.start(log.end());
 
-        assertThatThrownBy(() -> check("a", log.end())).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> check("a", log.end())).isInstanceOf(RequestRefusedException.class);
         assertThatCode(() -> check(List.of("a"))).doesNotThrowAnyException();
         assertThat(previous("a")).containsExactly(RecordFormat.UNKNOWN_PREVIOUS);
     }

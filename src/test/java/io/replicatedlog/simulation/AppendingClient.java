@@ -9,14 +9,14 @@ import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
-import io.replicatedlog.primary.AppendRefusedException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
 import io.replicatedlog.primary.EndMovedException;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -135,7 +135,7 @@ final class AppendingClient {
                 request.forEach(attempt -> append(node, attempt, taken));
                 return request;
             });
-        } catch (AppendRefusedException e) {
+        } catch (RequestRefusedException e) {
             request.forEach(Attempt::refused);
             return;
         }
@@ -180,7 +180,7 @@ final class AppendingClient {
                     answer(node, attempt, epoch, outcome);
                 }
             });
-        } catch (AppendRefusedException e) {
+        } catch (RequestRefusedException e) {
             run.invariants.check(() -> assertThat(e.reason())
                     .as("the refusal of an append whose key has only one list of messages")
                     .isNotEqualTo(Reason.KEY_REUSED));

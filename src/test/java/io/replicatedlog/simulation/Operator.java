@@ -6,11 +6,9 @@ import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.election.Membership;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AppendRefusedException;
-import io.replicatedlog.primary.MembersUnchangedException;
-import io.replicatedlog.primary.NotCommittedException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.ReplicationRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -78,7 +76,7 @@ final class Operator {
             try {
                 (isMember ? membership.remove(other.member) : membership.add(other.member))
                         .thenAccept(done -> run.count(isMember ? Fault.NODE_REMOVED : Fault.NODE_ADDED));
-            } catch (MembersUnchangedException | StorageException e) {
+            } catch (RequestRefusedException | StorageException e) {
                 // The node is no longer the primary, or cannot change the members now.
             }
         });
@@ -105,7 +103,7 @@ final class Operator {
                         .isGreaterThanOrEqualTo(before)
                         .isEqualTo(primary.log().start()));
             }
-        } catch (NotCommittedException | AppendRefusedException | LogFullException | StorageException e) {
+        } catch (RequestRefusedException | LogFullException | StorageException e) {
             // The log keeps its start.
         }
     }

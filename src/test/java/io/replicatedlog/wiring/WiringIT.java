@@ -11,7 +11,6 @@ import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.Append;
-import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
@@ -20,6 +19,7 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.RequestRefusedException;
 import jakarta.inject.Inject;
 import java.io.File;
 import java.util.List;
@@ -87,7 +87,7 @@ class WiringIT {
         await(primaryLog::isEstablished); // only the quorum is missing then
         long end = log.end();
         await(() -> readOnlyMode.reason().orElseThrow().startsWith("no quorum: 1 of 2 nodes"));
-        assertThrows(AppendRefusedException.class, () -> append("refused"));
+        assertThrows(RequestRefusedException.class, () -> append("refused"));
         assertEquals(end, log.end());
 
         Member secondary = new Member(config.members().get(1));
@@ -108,7 +108,7 @@ class WiringIT {
         assertTrue(readOnlyMode.reason().isEmpty(), "one heartbeat is late");
         await(() -> readOnlyMode.reason().isPresent());
         assertEquals(Health.UNHEALTHY, heartbeats.health(secondary));
-        assertThrows(AppendRefusedException.class, () -> append("refused again"));
+        assertThrows(RequestRefusedException.class, () -> append("refused again"));
     }
 
     /** Waits without a limit of its own; the test has a time-out. */

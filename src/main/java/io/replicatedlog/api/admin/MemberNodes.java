@@ -10,13 +10,13 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.primary.MembersUnchangedException;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeUrl;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.storage.IdentityStore;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -104,7 +104,7 @@ public class MemberNodes {
         Member next = replication
                 .furthestFollower()
                 .orElseThrow(
-                        () -> new MembersUnchangedException(
+                        () -> RequestRefusedException.membersUnchanged(
                                 "The primary must transfer its leadership before it is removed, but no other member follows it"));
         return leadership
                 .transferLeadership(next)
@@ -138,7 +138,7 @@ public class MemberNodes {
     private Members present() {
         return primaryLog
                 .members()
-                .orElseThrow(() -> new MembersUnchangedException("This node is not the primary now"));
+                .orElseThrow(() -> RequestRefusedException.membersUnchanged("This node is not the primary now"));
     }
 
     /** The member with the same host and port, because a URL can be written in several ways. */

@@ -8,7 +8,6 @@ import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.log.Holds.Hold;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.primary.NotCommittedException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NotConfirmedException;
@@ -16,6 +15,7 @@ import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.storage.IdentityStore;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -108,7 +108,7 @@ public class BackupResource {
         long first = Query.number("from", from, start, 0, Query.MAX_OFFSET);
         LogPages.requireKept(log, first);
         if (first > end) {
-            throw new NotCommittedException(end, "be backed up from offset " + first + " on");
+            throw RequestRefusedException.notCommitted(end, "be backed up from offset " + first + " on");
         }
         BackupStream stream = new BackupStream(log, identity, id, first, end);
         hold.advance(first);

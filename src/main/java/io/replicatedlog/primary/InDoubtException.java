@@ -1,0 +1,26 @@
+package io.replicatedlog.primary;
+
+import io.replicatedlog.log.ReplicatedLogException;
+
+/**
+ * The primary stored a change, then stopped, lost its epoch or replaced its log. The next primary may keep or undo the
+ * change. This is no refusal: the client must not assume that nothing has changed.
+ */
+public final class InDoubtException extends ReplicatedLogException {
+    private static final long serialVersionUID = 1L;
+
+    private InDoubtException(String message) {
+        super(message);
+    }
+
+    /** @param why for clients, a sentence without its full stop */
+    public static InDoubtException ofAppend(String why) {
+        return new InDoubtException(why
+                + "; send it again if it has an Idempotency-Key, otherwise read the log to see whether it is there");
+    }
+
+    public static InDoubtException ofMembers() {
+        return new InDoubtException(
+                "The primary stepped down during the change of the members, which may or may not hold; repeat the request");
+    }
+}

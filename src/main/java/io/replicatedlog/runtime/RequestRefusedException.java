@@ -1,0 +1,56 @@
+package io.replicatedlog.runtime;
+
+import io.replicatedlog.log.ReplicatedLogException;
+
+/**
+ * This node refused a request, which has changed nothing. The reason selects the type of the problem that the client
+ * receives; the message gives the cause and the remedy.
+ */
+public final class RequestRefusedException extends ReplicatedLogException {
+    private static final long serialVersionUID = 1L;
+
+    /** The reason of the refusal. */
+    public enum Reason {
+        /** The primary is read-only. */
+        READ_ONLY,
+        /** The limit of waiting appends is reached. */
+        TOO_MANY_WAITING,
+        /** The node is stopping. */
+        STOPPING,
+        /** The idempotency key was used for other messages. */
+        KEY_REUSED,
+        /** The idempotency key may have been forgotten, so an earlier request may have stored the append. */
+        KEY_FORGOTTEN,
+        /** The limit of streams is reached. */
+        TOO_MANY_STREAMS,
+        /** An earlier append of the same request must be repeated first. */
+        SKIPPED,
+        /** The operation is allowed only for committed entries. */
+        NOT_COMMITTED,
+        /** The members cannot be changed now. */
+        MEMBERS_UNCHANGED
+    }
+
+    private final Reason reason;
+
+    public RequestRefusedException(Reason reason, String message) {
+        super(message);
+        this.reason = reason;
+    }
+
+    /** @param what the refused operation, such as "be trimmed up to offset 9" */
+    public static RequestRefusedException notCommitted(long committed, String what) {
+        return new RequestRefusedException(
+                Reason.NOT_COMMITTED,
+                "The log cannot " + what + ": it is committed only up to offset " + committed
+                        + "; nothing was changed");
+    }
+
+    public static RequestRefusedException membersUnchanged(String message) {
+        return new RequestRefusedException(Reason.MEMBERS_UNCHANGED, message);
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+}
