@@ -73,9 +73,20 @@ class ArchitectureTest {
         DEPENDENCIES.put("heartbeat", List.of("protocol", "runtime", "tracing"));
         DEPENDENCIES.put("storage", List.of("protocol", "reading", "runtime", "log"));
         DEPENDENCIES.put("secondary", List.of("storage", "protocol", "reading", "runtime", "log"));
+        DEPENDENCIES.put("idempotency", List.of("runtime", "log"));
         DEPENDENCIES.put(
                 "primary",
-                List.of("storage", "heartbeat", "protocol", "streams", "reading", "runtime", "log", "tracing"));
+                List.of(
+                        "idempotency",
+                        "storage",
+                        "heartbeat",
+                        "protocol",
+                        "streams",
+                        "reading",
+                        "runtime",
+                        "log",
+                        "tracing"));
+        DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "runtime", "log"));
         DEPENDENCIES.put(
                 "election",
                 List.of("primary", "secondary", "storage", "heartbeat", "protocol", "reading", "runtime", "log"));
@@ -83,6 +94,8 @@ class ArchitectureTest {
                 NODE,
                 List.of(
                         "election",
+                        "retention",
+                        "idempotency",
                         "primary",
                         "secondary",
                         "storage",

@@ -3,6 +3,9 @@ package io.replicatedlog.primary;
 import static java.util.logging.Level.FINE;
 
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.idempotency.KeyReader;
+import io.replicatedlog.idempotency.KeyedAppend;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
@@ -200,8 +203,13 @@ public final class PrimaryLog {
         // Check the key before the conditions. An append that expected the end 7 has itself moved the end to 8, and
         // its repetition must succeed.
         long nowMs = clock.nowMs();
+        KeyedAppend keyed = new KeyedAppend(
+                append.key(),
+                append.since(),
+                append.messages(),
+                append.streams().names());
         boolean hasKey = !append.key().isEmpty();
-        Optional<IdempotencyWindow.Known> earlier = hasKey ? window.find(append, log.end(), nowMs) : Optional.empty();
+        Optional<IdempotencyWindow.Known> earlier = hasKey ? window.find(keyed, log.end(), nowMs) : Optional.empty();
         if (earlier.isPresent()) {
             IdempotencyWindow.Known known = earlier.get();
             return new AcceptedAppend(epoch, known.timestamp(), pending.await(known.last(), w, deadlineMs));
@@ -219,7 +227,7 @@ public final class PrimaryLog {
         long last = first + append.messages().size() - 1;
         tails.appended(append.streams(), streams, first);
         if (hasKey) {
-            window.add(append, first, timestamp, nowMs);
+            window.add(keyed, first, timestamp, nowMs);
         }
         commitment.appended(first, last + 1);
         current.traced().add(last, append.trace());

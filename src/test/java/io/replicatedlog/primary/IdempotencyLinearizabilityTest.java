@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.idempotency.IdempotencyWindow;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.Epoch;

@@ -5,7 +5,7 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /** Runs tasks on the test's thread when the test asks for it. */
-final class ManualExecutor implements Executor {
+public final class ManualExecutor implements Executor {
 
     private final Queue<Runnable> tasks = new ArrayDeque<>();
 
@@ -15,12 +15,12 @@ final class ManualExecutor implements Executor {
     }
 
     /** The number of waiting tasks. */
-    int size() {
+    public int size() {
         return tasks.size();
     }
 
     /** Runs all waiting tasks, and those that they add. */
-    void run() {
+    public void run() {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }

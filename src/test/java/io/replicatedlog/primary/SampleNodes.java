@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Sample nodes of a cluster: a primary, and secondaries that are numbered from 1. */
-final class SampleNodes {
+public final class SampleNodes {
 
     private static final List<Member> SECONDARIES = IntStream.rangeClosed(1, 10)
             .mapToObj(number -> new Member(URI.create("http://secondary" + number + ":8080")))
@@ -39,7 +39,7 @@ final class SampleNodes {
     }
 
     /** @param nodes the primary included */
-    static PendingAppends pending(int nodes) {
+    public static PendingAppends pending(int nodes) {
         return new PendingAppends(new Acknowledgements(secondaries(nodes - 1)), Runnable::run);
     }
 }

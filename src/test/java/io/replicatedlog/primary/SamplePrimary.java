@@ -5,6 +5,7 @@ import static io.replicatedlog.primary.SampleNodes.secondary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.heartbeat.NodeIds;
+import io.replicatedlog.idempotency.IdempotencyWindow;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Acknowledgement;
@@ -28,40 +29,40 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** The primary of three nodes with its clock, log and waiting clients. */
-final class SamplePrimary {
+public final class SamplePrimary {
 
-    static final UUID NODE = new UUID(8, 1);
-    static final URI URL = URI.create("http://primary:8080");
-    static final Members MEMBERS = SampleNodes.members(3);
-    static final UUID LOG_ID = new UUID(1, 1);
-    static final Epoch FIRST = new Epoch(LOG_ID, 1);
-    static final Epoch SECOND = new Epoch(LOG_ID, 2);
+    public static final UUID NODE = new UUID(8, 1);
+    public static final URI URL = URI.create("http://primary:8080");
+    public static final Members MEMBERS = SampleNodes.members(3);
+    public static final UUID LOG_ID = new UUID(1, 1);
+    public static final Epoch FIRST = new Epoch(LOG_ID, 1);
+    public static final Epoch SECOND = new Epoch(LOG_ID, 2);
     static final int MAX_WAITING = 3;
     static final int MAX_READS = 4;
     static final IdempotencyWindow.Limits REMEMBERED = new IdempotencyWindow.Limits(4, 1_000);
 
-    final ManualTime time = new ManualTime();
+    public final ManualTime time = new ManualTime();
     final PendingAppends pending = SampleNodes.pending(3);
 
     /** Runs the callbacks of linearizable reads. */
     final ManualExecutor answers = new ManualExecutor();
 
     final NodeIds ids = new NodeIds(new Member(URL), NODE);
-    final Log log;
-    final IdentityStore identity;
-    final CommittedOffset committed;
-    final PrimaryLog primary;
+    public final Log log;
+    public final IdentityStore identity;
+    public final CommittedOffset committed;
+    public final PrimaryLog primary;
 
-    SamplePrimary(Log log) {
+    public SamplePrimary(Log log) {
         this(log, IdentityStore.inMemory(NODE));
     }
 
     /** Creates the primary like a node that starts with this storage. */
-    SamplePrimary(Log log, IdentityStore identity) {
+    public SamplePrimary(Log log, IdentityStore identity) {
         this(log, identity, REMEMBERED);
     }
 
-    SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys) {
+    public SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys) {
         this(log, identity, keys, MAX_WAITING);
     }
 
@@ -107,7 +108,7 @@ final class SamplePrimary {
     }
 
     /** Starts an epoch that needs no followers, and establishes it. */
-    SamplePrimary establish(Epoch currentEpoch) {
+    public SamplePrimary establish(Epoch currentEpoch) {
         start(currentEpoch, 0);
         primary.establish();
         return this;
@@ -119,24 +120,24 @@ final class SamplePrimary {
     }
 
     /** Starts a new log. */
-    Epoch reset(UUID log) {
+    public Epoch reset(UUID log) {
         return primary.reset(log, MEMBERS);
     }
 
-    CompletableFuture<Outcome> append(String message, int w) {
+    public CompletableFuture<Outcome> append(String message, int w) {
         return append(keyed("", w, message));
     }
 
-    CompletableFuture<Outcome> append(Append append) {
+    public CompletableFuture<Outcome> append(Append append) {
         return append(append, Long.MAX_VALUE);
     }
 
-    CompletableFuture<Outcome> append(Append append, long deadlineMs) {
+    public CompletableFuture<Outcome> append(Append append, long deadlineMs) {
         return primary.append(append, deadlineMs).outcome().toCompletableFuture();
     }
 
     /** @param secondary its number, from 1 */
-    long acknowledge(int secondary, Epoch currentEpoch, long end) {
+    public long acknowledge(int secondary, Epoch currentEpoch, long end) {
         return answer(secondary, currentEpoch, end, 0);
     }
 
@@ -164,7 +165,7 @@ final class SamplePrimary {
     }
 
     /** @param key empty for none */
-    static Append keyed(String key, int w, String... messages) {
+    public static Append keyed(String key, int w, String... messages) {
         return new Append(
                 key,
                 Stream.of(messages).map(message -> message.getBytes(UTF_8)).toList(),

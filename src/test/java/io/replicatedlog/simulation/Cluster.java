@@ -1,7 +1,7 @@
 package io.replicatedlog.simulation;
 
-import io.replicatedlog.primary.Retention;
 import io.replicatedlog.protocol.Member;
+import io.replicatedlog.retention.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

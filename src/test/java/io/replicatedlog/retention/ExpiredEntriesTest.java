@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.retention;
 
 import static io.replicatedlog.primary.SamplePrimary.LOG_ID;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.storage.IdentityStore;

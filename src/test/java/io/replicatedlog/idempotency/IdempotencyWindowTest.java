@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.idempotency;
 
 import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.NODE;
@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.storage.IdentityStore;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.idempotency;
 
 import static io.replicatedlog.primary.SamplePrimary.LOG_ID;
 import static io.replicatedlog.primary.SamplePrimary.MEMBERS;
@@ -14,6 +14,11 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.primary.ElectionResult;
+import io.replicatedlog.primary.ManualExecutor;
+import io.replicatedlog.primary.PendingReads;
+import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.SampleNodes;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.LogLines;

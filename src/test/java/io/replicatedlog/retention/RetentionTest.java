@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.retention;
 
 import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static java.util.logging.Level.WARNING;
@@ -8,6 +8,7 @@ import io.replicatedlog.log.Holds.Hold;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
+import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.storage.Note;
 import java.lang.reflect.Proxy;

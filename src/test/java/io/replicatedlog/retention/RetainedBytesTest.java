@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +8,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.SimulatedDisk;
+import io.replicatedlog.primary.SamplePrimary;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.storage.Note;
 import java.io.IOException;

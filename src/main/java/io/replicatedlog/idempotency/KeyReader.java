@@ -1,15 +1,15 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.idempotency;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.idempotency.IdempotencyWindow.Gap;
+import io.replicatedlog.idempotency.IdempotencyWindow.Known;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.TrimmedException;
-import io.replicatedlog.primary.IdempotencyWindow.Gap;
-import io.replicatedlog.primary.IdempotencyWindow.Known;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.WakeableTask;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.logging.Logger;
  *
  * <p>Thread-safe: a single task reads the pages.
  */
-final class KeyReader {
+public final class KeyReader {
 
     private static final Logger LOG = Logger.getLogger(KeyReader.class.getName());
 
@@ -42,7 +42,7 @@ final class KeyReader {
     private long newestOffset = -1;
     private long newestMs;
 
-    KeyReader(Log log, IdempotencyWindow window, Clock clock, Executor executor) {
+    public KeyReader(Log log, IdempotencyWindow window, Clock clock, Executor executor) {
         this.log = log;
         this.window = window;
         this.clock = clock;
@@ -50,7 +50,7 @@ final class KeyReader {
     }
 
     /** Starts reading if keys are missing. Call it when more keys are required, and regularly. */
-    void wake() {
+    public void wake() {
         if (!window.isComplete()) {
             reading.wake();
         }
@@ -102,7 +102,7 @@ final class KeyReader {
     }
 
     /** Reads the messages of an earlier append under this key, if needed. Call it before looking for the key. */
-    void prepare(String key) {
+    public void prepare(String key) {
         wake();
         window.unread(key).ifPresent(one -> {
             List<Entry> entries = entries(one);

@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.retention;
 
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
@@ -7,6 +7,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.RequestRefusedException;

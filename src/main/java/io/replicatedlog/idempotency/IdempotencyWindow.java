@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.idempotency;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
@@ -70,8 +70,8 @@ public final class IdempotencyWindow {
      * @param atMs the time of the append on the monotonic clock; if that is uncertain, a later time
      * @param digest of its messages; {@code null} until they are read, empty if some of them were trimmed
      */
-    record Known(long first, int count, long timestamp, long atMs, ByteBuffer digest) {
-        long last() {
+    public record Known(long first, int count, long timestamp, long atMs, ByteBuffer digest) {
+        public long last() {
             return first + count - 1;
         }
     }
@@ -79,7 +79,7 @@ public final class IdempotencyWindow {
     /** The entries whose keys must be read next: {@code [from, end)}. */
     record Gap(long from, long end, long releases) {}
 
-    IdempotencyWindow(Limits limits) {
+    public IdempotencyWindow(Limits limits) {
         this.limits = limits;
     }
 
@@ -89,7 +89,7 @@ public final class IdempotencyWindow {
      * @param start of the log
      * @param opening as {@link io.replicatedlog.log.Log#incarnation}; when it changes, all keys are read again
      */
-    synchronized void require(long start, long end, long opening) {
+    public synchronized void require(long start, long end, long opening) {
         if (end < covered) {
             replaced = Math.max(replaced, covered);
         }
@@ -101,7 +101,7 @@ public final class IdempotencyWindow {
     }
 
     /** Forgets the keys of entries from {@code committed} on, because these entries may be replaced from now on. */
-    synchronized void release(long committed) {
+    public synchronized void release(long committed) {
         covered = isComplete() ? committed : Math.min(covered, committed);
         required = covered;
         knownFrom = Math.min(knownFrom, covered);
@@ -174,7 +174,7 @@ public final class IdempotencyWindow {
      * Sets the messages of the append under a key.
      *
      * @param messages empty if some of them were trimmed
-     * @param streams of the messages, as {@link AppendStreams#names}
+     * @param streams the name of the stream of each message; {@code ""} for none
      */
     synchronized void read(String key, Known one, List<byte[]> messages, List<String> streams) {
         ByteBuffer digest = messages.isEmpty() ? ByteBuffer.allocate(0) : digest(messages, streams);
@@ -190,7 +190,7 @@ public final class IdempotencyWindow {
      * @throws RequestRefusedException if the earlier append had other messages, if the keys have not been read yet, or
      *     if the key may have been forgotten and the client says that it repeats the append
      */
-    synchronized Optional<Known> find(Append append, long end, long nowMs) {
+    public synchronized Optional<Known> find(KeyedAppend append, long end, long nowMs) {
         forget(end, nowMs);
         Known earlier = known.get(append.key());
         if (!isComplete() || earlier != null && earlier.digest() == null) {
@@ -207,9 +207,7 @@ public final class IdempotencyWindow {
             append.since().ifPresent(since -> requireAllKnown(since, end));
             return Optional.empty();
         }
-        if (earlier.digest().hasRemaining()
-                && !earlier.digest()
-                        .equals(digest(append.messages(), append.streams().names()))) {
+        if (earlier.digest().hasRemaining() && !earlier.digest().equals(digest(append.messages(), append.streams()))) {
             throw new RequestRefusedException(
                     RequestRefusedException.Reason.KEY_REUSED,
                     "This Idempotency-Key was used for " + earlier.count() + " other "
@@ -237,9 +235,9 @@ public final class IdempotencyWindow {
      *
      * @param timestamp of their entries
      */
-    synchronized void add(Append append, long first, long timestamp, long nowMs) {
+    public synchronized void add(KeyedAppend append, long first, long timestamp, long nowMs) {
         int count = append.messages().size();
-        ByteBuffer digest = digest(append.messages(), append.streams().names());
+        ByteBuffer digest = digest(append.messages(), append.streams());
         put(append.key(), new Known(first, count, timestamp, nowMs, digest));
         forget(first + count, nowMs);
     }

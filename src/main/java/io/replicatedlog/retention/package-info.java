@@ -1,0 +1,7 @@
+/**
+ * Deletes old entries. {@link io.replicatedlog.retention.Retention} trims the primary's log to the configured size and
+ * age; the secondaries receive the new start with the next batch.
+ *
+ * <p>Page: {@code docs/operations.md}.
+ */
+package io.replicatedlog.retention;
