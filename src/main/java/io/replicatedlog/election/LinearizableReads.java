@@ -180,7 +180,7 @@ public final class LinearizableReads {
      * @return fails with a {@link NotConfirmedException} unless a majority confirms in time that this node is the primary
      */
     public CompletionStage<ReadIndex> index() {
-        CompletionStage<ReadIndex> index = primaryLog.reads().readIndex(timeoutMs);
+        CompletionStage<ReadIndex> index = primaryLog.readIndex(timeoutMs);
         replication.wake();
         Runnable deadline = scheduler.after(timeoutMs, this::expire);
         index.whenComplete((found, failure) -> deadline.run());
@@ -188,7 +188,7 @@ public final class LinearizableReads {
     }
 
     private void expire() {
-        primaryLog.reads().expireReads();
+        primaryLog.expireReads();
         replication.wake();
     }
 }

@@ -11,10 +11,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.election.MemberChanges.Standing;
 import io.replicatedlog.election.Membership.Outcome;
 import io.replicatedlog.election.SampleNode.Configured;
-import io.replicatedlog.primary.MembersInDoubtException;
-import io.replicatedlog.primary.MembersUnchangedException;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Member;
+import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.LogLines;
@@ -25,6 +24,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.logging.Level;
 import java.util.stream.Stream;
+import io.replicatedlog.runtime.RequestRefusedException;
+import java.util.concurrent.CompletableFuture;
+import java.util.logging.Level;
+import org.assertj.core.api.Condition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,12 @@ class MembershipTest {
     private static final Member BEFORE = member(1);
     private static final Member NOW = member(4);
     private static final Members ONE = list(BEFORE).inEpoch(5);
+    private static final Condition<Throwable> UNCHANGED = new Condition<>(
+            failure -> failure instanceof RequestRefusedException refused
+                    && refused.reason() == RequestRefusedException.Reason.MEMBERS_UNCHANGED,
+            "the reason MEMBERS_UNCHANGED");
+    private static final Condition<Throwable> UNCHANGED_AS_CAUSE = new Condition<>(
+            failure -> UNCHANGED.matches(failure.getCause()), "a cause with the reason MEMBERS_UNCHANGED");
 
     private final LogLines lines = new LogLines(Leadership.class);
     private final LogLines ofMembership = new LogLines(Membership.class);
@@ -48,7 +57,7 @@ class MembershipTest {
         node.winsElection();
         node.second.acknowledgesWithMembers(2, 0);
         node.passes(0);
-        assertThat(node.primaryLog.membership().isInstalled()).isTrue();
+        assertThat(node.primaryLog.areMembersInstalled()).isTrue();
     }
 
     @AfterEach
@@ -88,7 +97,7 @@ class MembershipTest {
         node.fourth.isUnreachable();
         node.passes(0);
         assertThatThrownBy(unreachable::join)
-                .hasCauseInstanceOf(MembersUnchangedException.class)
+                .has(UNCHANGED_AS_CAUSE)
                 .hasMessageContaining("http://node4:8080 cannot be added: connection refused");
 
         CompletableFuture<Outcome> alias = add(4);
@@ -126,7 +135,7 @@ class MembershipTest {
         node.passes(3 * TIMEOUT_MS);
 
         assertThatThrownBy(removed::join)
-                .hasCauseInstanceOf(MembersUnchangedException.class)
+                .has(UNCHANGED_AS_CAUSE)
                 .hasMessageContaining("only 1 of 2 members would follow");
         assertThat(present()).isEqualTo(before());
     }
@@ -166,23 +175,24 @@ class MembershipTest {
         node.receivesHeartbeat(2, present().version().epoch() + 1);
         node.passes(20);
 
-        assertThatThrownBy(() -> removed.getNow(null)).hasCauseInstanceOf(MembersInDoubtException.class);
+        assertThatThrownBy(() -> removed.getNow(null)).hasCause(InDoubtException.ofMembers());
     }
 
     @Test
     void shouldNotKnowTheOutcomeIfItStepsDownWhileItStoresTheChange() {
-        assertThatThrownBy(() -> node.primaryLog.membership().change(members -> {
+        assertThatThrownBy(() -> node.primaryLog.changeMembers(members -> {
                     node.primaryLog.stepDownBelow(Long.MAX_VALUE, "another primary");
                     return members.left(member(3));
                 }))
-                .isInstanceOf(MembersInDoubtException.class);
+                .isInstanceOf(InDoubtException.class)
+                .hasMessage(InDoubtException.ofMembers().getMessage());
 
         assertThat(node.stored().members().orElseThrow().list()).doesNotContain(member(3));
     }
 
     @Test
     void shouldNotRemoveThePrimary() {
-        assertThatThrownBy(() -> remove(1)).isInstanceOf(MembersUnchangedException.class);
+        assertThatThrownBy(() -> remove(1)).has(UNCHANGED);
     }
 
     @Test

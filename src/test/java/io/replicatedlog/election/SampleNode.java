@@ -11,13 +11,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
+import io.replicatedlog.idempotency.IdempotencyWindow;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.primary.Acknowledgements;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.Backoff;
-import io.replicatedlog.primary.IdempotencyWindow;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.primary.PendingReads;
@@ -37,7 +37,6 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
@@ -128,7 +127,15 @@ final class SampleNode {
                 time,
                 Runnable::run);
         replica = new Replica(
-                log, identity, committed, () -> {}, listener(), new Random(1), new Replica.ReorderBounds(10, 10_000));
+                log,
+                identity,
+                committed,
+                () -> {},
+                listener(),
+                new Random(1),
+                new Replica.ReorderBounds(10, 10_000),
+                time,
+                1);
         Heartbeats heartbeats = new Heartbeats(
                 any -> () -> CompletableFuture.completedFuture(Optional.empty()),
                 500,
@@ -315,7 +322,7 @@ final class SampleNode {
 
     /** Another member sends a batch as the primary of this epoch, which started at the end of this node's log. */
     void receivesHeartbeat(int primary, long epoch) {
-        new Receiver(replica, () -> {}, any -> false, 1, time).receive(heartbeat(primary, epoch));
+        replica.receive(heartbeat(primary, epoch));
     }
 
     Batch heartbeat(int primary, long epoch) {
@@ -347,7 +354,6 @@ final class SampleNode {
     /** A client appends with this write concern. */
     CompletableFuture<Outcome> appends(String message, int w) {
         CompletionStage<Outcome> outcome = primaryLog
-                .appends()
                 .append(
                         new Append("", List.of(message.getBytes(UTF_8)), new WriteQuorum(w), OptionalLong.empty()),
                         Long.MAX_VALUE)

@@ -74,12 +74,11 @@ class ReplicaRepairTest extends ReplicaFixture {
         }
 
         private void receive(int first, int committed, Records records) {
-            replica.follower()
-                    .receive(batch(FIRST, Math.min(1, first), records)
-                            .committed(committed)
-                            .end(ENTRIES)
-                            .members(members(id))
-                            .build());
+            replica.receive(batch(FIRST, Math.min(1, first), records)
+                    .committed(committed)
+                    .end(ENTRIES)
+                    .members(members(id))
+                    .build());
         }
 
         private void start() throws IOException {
@@ -104,7 +103,9 @@ class ReplicaRepairTest extends ReplicaFixture {
                     storage::requireResponsive,
                     Replica.Listener.NONE,
                     new Random(1),
-                    LARGE_BUFFER);
+                    LARGE_BUFFER,
+                    new ManualTime(),
+                    1);
         }
 
         private List<Peer> others() {

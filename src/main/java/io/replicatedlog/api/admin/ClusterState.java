@@ -22,7 +22,6 @@ import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityStore;
@@ -63,9 +62,6 @@ class ClusterState {
     private Replica replica;
 
     @Inject
-    private Receiver receiver;
-
-    @Inject
     private Leadership leadership;
 
     @Inject
@@ -102,7 +98,7 @@ class ClusterState {
                 nodes,
                 urls(members().list()),
                 urls(members().learners().keySet()),
-                log.members().isPresent() && !log.membership().isInstalled(),
+                log.members().isPresent() && !log.areMembersInstalled(),
                 memberChanges(),
                 new QuorumDocument(Quorum.of(nodes, config.quorum()).required(), 1 + replication.followers()),
                 pending.size(),
@@ -189,7 +185,7 @@ class ClusterState {
                                 .toString())
                         .orElse(null),
                 memberChanges(),
-                boxed(receiver.secondsSinceCall()),
+                boxed(replica.secondsSinceCall()),
                 status.currentEpoch()
                         .map(currentEpoch -> currentEpoch.logId().toString())
                         .orElse(null),

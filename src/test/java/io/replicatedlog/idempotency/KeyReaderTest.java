@@ -1,4 +1,4 @@
-package io.replicatedlog.primary;
+package io.replicatedlog.idempotency;
 
 import static io.replicatedlog.primary.SamplePrimary.LOG_ID;
 import static io.replicatedlog.primary.SamplePrimary.MEMBERS;
@@ -14,11 +14,17 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AppendRefusedException.Reason;
+import io.replicatedlog.primary.ElectionResult;
+import io.replicatedlog.primary.ManualExecutor;
+import io.replicatedlog.primary.PendingReads;
+import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.primary.SampleNodes;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.SampleStreams;
 import java.io.IOException;
@@ -88,8 +94,7 @@ class KeyReaderTest {
 
     /** @return the offset of the entry */
     private long append(String key) {
-        return primary.appends()
-                .append(keyed(key, 1, "message"), Long.MAX_VALUE)
+        return primary.append(keyed(key, 1, "message"), Long.MAX_VALUE)
                 .outcome()
                 .toCompletableFuture()
                 .join()
@@ -97,7 +102,7 @@ class KeyReaderTest {
     }
 
     private void assertRefused(String key) {
-        assertThat(catchThrowableOfType(AppendRefusedException.class, () -> append(key))
+        assertThat(catchThrowableOfType(RequestRefusedException.class, () -> append(key))
                         .reason())
                 .isEqualTo(Reason.READ_ONLY);
     }
@@ -125,8 +130,8 @@ class KeyReaderTest {
         background.run();
 
         assertThat(catchThrowableOfType(
-                                AppendRefusedException.class,
-                                () -> primary.appends().append(keyed("key0", 1, "another"), Long.MAX_VALUE))
+                                RequestRefusedException.class,
+                                () -> primary.append(keyed("key0", 1, "another"), Long.MAX_VALUE))
                         .reason())
                 .isEqualTo(Reason.KEY_REUSED);
     }
@@ -169,7 +174,7 @@ class KeyReaderTest {
     void shouldReadNoKeysAgainIfItHasFollowedTheLog() {
         store(ENTRIES);
         committed.raise(ENTRIES);
-        primary.appends().followKeys();
+        primary.followKeys();
         background.run();
 
         establish(SECOND);
@@ -183,7 +188,7 @@ class KeyReaderTest {
     void shouldFollowOnlyCommittedEntries() {
         store(3);
         committed.raise(2);
-        primary.appends().followKeys();
+        primary.followKeys();
         background.run();
         stored.truncate(2);
 
