@@ -173,7 +173,8 @@ public record Backups(
     }
 
     private Consumer<Records> progress(String what) {
-        return new ProgressLines(what, System::currentTimeMillis, progress);
+        ProgressLines lines = new ProgressLines(progress);
+        return records -> lines.offer(what, records);
     }
 
     private static IOException named(String file, DamagedBackupException damage) {

@@ -17,11 +17,11 @@ class ProgressLinesTest {
         SampleRecords.append(log, 1, "y");
         long[] nowMs = {0};
         List<String> lines = new ArrayList<>();
-        ProgressLines progress = new ProgressLines("Saving", () -> nowMs[0], lines::add);
+        ProgressLines progress = new ProgressLines(() -> nowMs[0], lines::add);
 
         for (int entry = 0; entry < 2; entry++) {
-            progress.accept(log.read(entry, 1, Integer.MAX_VALUE));
-            progress.accept(log.read(entry, 1, Integer.MAX_VALUE));
+            progress.offer("Saving", log.read(entry, 1, Integer.MAX_VALUE));
+            progress.offer("Saving", log.read(entry, 1, Integer.MAX_VALUE));
             nowMs[0] += 5_000;
         }
 

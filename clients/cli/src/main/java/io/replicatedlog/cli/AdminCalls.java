@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.backup.ProgressLines;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
@@ -44,14 +45,13 @@ final class AdminCalls {
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
     private static final Duration MAX_CHANGE_TIMEOUT = Duration.ofSeconds(30);
-    private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(5);
     private static final long PAUSE_MS = 250;
 
     private final Shell shell;
     private final Connection connection;
     private final List<String> nodes;
     private final HttpClient http;
-    private long progressNanos = System.nanoTime();
+    private final ProgressLines progress;
 
     /**
      * @param status of HTTP; 0 without an answer
@@ -81,6 +81,7 @@ final class AdminCalls {
         this.shell = shell;
         this.connection = connection;
         this.nodes = connection.urls();
+        this.progress = new ProgressLines(shell::progress);
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(STATE_TIMEOUT_SECONDS));
@@ -185,10 +186,7 @@ final class AdminCalls {
 
     /** Waits before the next attempt, and shows the reason every few seconds. */
     void pause(String reason) throws InterruptedException {
-        if (System.nanoTime() - progressNanos > PROGRESS_PERIOD.toNanos()) {
-            progressNanos = System.nanoTime();
-            shell.progress("Waiting: " + reason);
-        }
+        progress.offer(() -> "Waiting: " + reason);
         Thread.sleep(PAUSE_MS);
     }
 

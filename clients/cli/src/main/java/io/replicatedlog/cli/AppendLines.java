@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.ProgressLines;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;
@@ -33,8 +34,6 @@ final class AppendLines implements Callable<Integer> {
 
     /** Ctrl-C also ends the writer of a pipe, perhaps inside a line. The signal gets this time to arrive here too. */
     private static final long SIGNAL_DELAY_MS = 200;
-
-    private static final Duration PROGRESS_PERIOD = Duration.ofSeconds(5);
 
     private final Shell shell;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -85,7 +84,7 @@ final class AppendLines implements Callable<Integer> {
             // In a thread of its own, so that a failure ends the command while the input is silent.
             CompletableFuture.runAsync(() -> send(log, target, receipts), AppendLines::startDaemon)
                     .whenComplete((end, failure) -> receipts.inputEnded(failure));
-            while (!receipts.awaitEnd(PROGRESS_PERIOD)) {
+            while (!receipts.awaitEnd(ProgressLines.PERIOD)) {
                 log.failure().ifPresent(cause -> shell.progress("Waiting: " + cause));
             }
             receipts.requireAllStored();

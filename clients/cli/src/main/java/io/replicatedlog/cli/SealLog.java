@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -133,7 +134,7 @@ final class SealLog implements Callable<Integer> {
             repeatLeafBefore(from, sealer);
         }
         LeafPages pages = pages(feed, head, from, head.committed());
-        EntryProgress progress = new EntryProgress(shell, "Sealing", head.committed() - from);
+        LongConsumer progress = shell.entryProgress("Sealing", head.committed() - from);
         try {
             for (long count = 1; pages.hasNext(); count++) {
                 LeafPages.Page page = pages.next();

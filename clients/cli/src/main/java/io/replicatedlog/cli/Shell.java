@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.backup.Backups;
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.backup.ProgressLines;
 import io.replicatedlog.backup.Target;
 import io.replicatedlog.cli.audit.Words;
 import java.io.FileDescriptor;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
@@ -47,6 +49,9 @@ record Shell(
     private static final Duration FLUSH_LIMIT = Duration.ofSeconds(1);
 
     private static final int MAX_ANSWER_BYTES = 1024;
+
+    /** Work on more entries shows its progress at once. */
+    private static final long MANY_ENTRIES = 10_000;
 
     /** In {@code /proc/self/stat}, counted after the name: the foreground process group of the terminal. */
     private static final int FOREGROUND_FIELD = 5;
@@ -177,6 +182,15 @@ record Shell(
         if (isTerminal.test(ERR)) {
             note(line);
         }
+    }
+
+    /** Shows on a terminal how many entries are done. The result receives that number, and is not thread-safe. */
+    LongConsumer entryProgress(String what, long total) {
+        ProgressLines lines = new ProgressLines(this::progress);
+        if (total > MANY_ENTRIES) {
+            lines.skipWait();
+        }
+        return done -> lines.offer(() -> what + ": " + Words.count(done) + " of " + Words.count(total) + " entries");
     }
 
     /** Standard output of a command whose work is its output. A file or a pipe gets the lines unchanged. */

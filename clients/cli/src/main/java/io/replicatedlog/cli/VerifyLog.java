@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -128,7 +129,7 @@ final class VerifyLog implements Callable<Integer> {
     private int verify(List<String> copies, long keptSinceMs, Optional<VerifierKey> key) throws IOException {
         try {
             Evidence evidence = new Evidence(directory, key.isPresent() ? key.get() : Evidence.verifierOf(directory));
-            Runs runs = evidence.checkAll(new EntryProgress(shell, "Checking " + directory, evidence.size()));
+            Runs runs = evidence.checkAll(shell.entryProgress("Checking " + directory, evidence.size()));
             shell.ending().reached("no verdict: only the evidence is checked");
             report(directory + ": " + Words.count(evidence.size(), "entry", "entries") + ", signed by "
                     + evidence.signer());
@@ -182,7 +183,7 @@ final class VerifyLog implements Callable<Integer> {
             comparison.trimmedBefore(head.start());
             LeafPages pages =
                     new LeafPages(feed, Level.COMMITTED, head.next().logId(), head.start(), head.start(), end);
-            EntryProgress progress = new EntryProgress(shell, "Verifying " + url, end - head.start());
+            LongConsumer progress = shell.entryProgress("Verifying " + url, end - head.start());
             while (pages.hasNext()) {
                 LeafPages.Page page = pages.next();
                 progress.accept(page.start() - head.start());
@@ -229,7 +230,7 @@ final class VerifyLog implements Callable<Integer> {
         BackupFile.Content content = BackupFile.finished(backup, records -> {});
         long end = Math.min(content.end(), comparison.end());
         comparison.trimmedBefore(content.start());
-        EntryProgress progress = new EntryProgress(shell, "Verifying " + backup, content.end() - content.start());
+        LongConsumer progress = shell.entryProgress("Verifying " + backup, content.end() - content.start());
         long firstUnsealed = Math.max(comparison.end(), content.start());
         AtomicReference<Instant> oldest = new AtomicReference<>();
         BackupFile.Content compared = BackupFile.finished(backup, records -> {
