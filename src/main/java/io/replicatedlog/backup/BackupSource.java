@@ -1,7 +1,5 @@
 package io.replicatedlog.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.backup.BackupFile.Content;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -13,23 +11,24 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
 
 /**
  * The node from which a backup is fetched.
  *
  * @param url of any node
  * @param token for clusters that require authentication
+ * @param tls empty for the authorities of Java
  * @param isConfirmed whether a majority must confirm the end; otherwise the backup has what the node knows to be committed
  * @param timeout for connecting, and for each read
  */
-public record BackupSource(URI url, Optional<String> token, boolean isConfirmed, Duration timeout) {
+public record BackupSource(
+        URI url, Optional<String> token, Optional<SSLContext> tls, boolean isConfirmed, Duration timeout) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final int MAX_ANSWER_BYTES = 1024 * 1024;
-
     public BackupSource(URI url, Optional<String> token, boolean isConfirmed) {
-        this(url, token, isConfirmed, TIMEOUT);
+        this(url, token, Optional.empty(), isConfirmed, TIMEOUT);
     }
 
     /**
@@ -57,13 +56,10 @@ public record BackupSource(URI url, Optional<String> token, boolean isConfirmed,
      * @throws IOException if the node does not answer
      */
     Optional<UUID> log() throws IOException {
-        HttpURLConnection connection = get("/api/v1/cluster");
-        try {
-            return status(connection) == HttpURLConnection.HTTP_OK
-                    ? member(text(connection.getInputStream()), "logId").map(UUID::fromString)
+        try (NodeCall call = call("/api/v1/cluster")) {
+            return status(call) == HttpURLConnection.HTTP_OK
+                    ? member(call.text(), "logId").map(UUID::fromString)
                     : Optional.empty();
-        } finally {
-            connection.disconnect();
         }
     }
 
@@ -76,23 +72,23 @@ public record BackupSource(URI url, Optional<String> token, boolean isConfirmed,
     InputStream open(Optional<Content> before) throws IOException {
         String path = "/api/v1/backup"
                 + before.map(content -> "?from=" + content.end()).orElse("");
-        HttpURLConnection connection =
-                get(isConfirmed ? path : path + (before.isEmpty() ? "?" : "&") + "level=committed");
-        if (!isConfirmed && status(connection) == HttpURLConnection.HTTP_BAD_REQUEST) {
-            connection.disconnect();
-            connection = get(path); // an older node refuses the parameter, and has no other level
+        NodeCall call = call(isConfirmed ? path : path + (before.isEmpty() ? "?" : "&") + "level=committed");
+        if (!isConfirmed && status(call) == HttpURLConnection.HTTP_BAD_REQUEST) {
+            call.close();
+            call = call(path); // an older node refuses the parameter, and has no other level
         }
-        return body(connection, before);
+        return body(call, before);
     }
 
-    private InputStream body(HttpURLConnection connection, Optional<Content> before) throws IOException {
-        int status = status(connection);
+    private InputStream body(NodeCall call, Optional<Content> before) throws IOException {
+        int status = status(call);
         if (status != HttpURLConnection.HTTP_OK) {
-            String answer = text(connection.getErrorStream());
-            connection.disconnect();
-            throw new IOException(refusal(status, answer, before));
+            try (call) {
+                String answer = status >= HttpURLConnection.HTTP_BAD_REQUEST ? call.text() : "";
+                throw new IOException(refusal(status, answer, before));
+            }
         }
-        return new FilterInputStream(connection.getInputStream()) {
+        return new FilterInputStream(call.body()) {
             @Override
             public int read(byte[] buffer, int offset, int length) {
                 try {
@@ -104,25 +100,19 @@ public record BackupSource(URI url, Optional<String> token, boolean isConfirmed,
 
             @Override
             public void close() {
-                connection.disconnect();
+                call.close();
             }
         };
     }
 
-    private HttpURLConnection get(String path) throws IOException {
+    private NodeCall call(String path) throws IOException {
         String prefix = url.getRawPath().replaceFirst("/api/v1/.*|/+$", ""); // of a proxy
-        HttpURLConnection connection =
-                (HttpURLConnection) url.resolve(prefix + path).toURL().openConnection();
-        int timeoutMs = (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
-        connection.setConnectTimeout(timeoutMs);
-        connection.setReadTimeout(timeoutMs);
-        token.ifPresent(sent -> connection.setRequestProperty("Authorization", "Bearer " + sent));
-        return connection;
+        return new NodeCall(url.resolve(prefix + path), token, tls, timeout, timeout);
     }
 
-    private int status(HttpURLConnection connection) throws IOException {
+    private int status(NodeCall call) throws IOException {
         try {
-            return connection.getResponseCode();
+            return call.get();
         } catch (IOException e) {
             throw new IOException(url + " does not answer: " + e.getMessage(), e);
         }
@@ -145,13 +135,10 @@ public record BackupSource(URI url, Optional<String> token, boolean isConfirmed,
                 + member(answer, "detail").orElse(answer);
     }
 
-    private static String text(InputStream body) throws IOException {
-        try (body) {
-            return body == null ? "" : new String(body.readNBytes(MAX_ANSWER_BYTES), UTF_8);
-        }
-    }
-
-    /** The first number or string with this name in JSON. This command runs without a JSON library. */
+    /**
+     * Returns the first number or string with this name in JSON. A JSON library is not available here: scripts start
+     * {@link BackupCommand} with the server's classes as the whole class path.
+     */
     private static Optional<String> member(String json, String name) {
         Matcher matcher = Pattern.compile("\"" + name + "\"\\s*:\\s*(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|(\\d+))")
                 .matcher(json);

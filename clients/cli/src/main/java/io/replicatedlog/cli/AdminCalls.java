@@ -1,7 +1,6 @@
 package io.replicatedlog.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.replicatedlog.backup.NodeCall;
 import io.replicatedlog.backup.ProgressLines;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
@@ -10,13 +9,14 @@ import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonReaderFactory;
 import jakarta.json.JsonValue;
+import java.io.IOException;
 import java.io.StringReader;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,7 +28,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /** Requests about the cluster that the Java client does not have. */
@@ -44,13 +46,14 @@ final class AdminCalls {
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MAX_CHANGE_TIMEOUT = Duration.ofSeconds(30);
     private static final long PAUSE_MS = 250;
 
     private final Shell shell;
     private final Connection connection;
     private final List<String> nodes;
-    private final HttpClient http;
+    private final Optional<SSLContext> tls;
     private final ProgressLines progress;
 
     /**
@@ -82,11 +85,7 @@ final class AdminCalls {
         this.connection = connection;
         this.nodes = connection.urls();
         this.progress = new ProgressLines(shell::progress);
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(Duration.ofSeconds(STATE_TIMEOUT_SECONDS));
-        connection.tls().ifPresent(builder::sslContext);
-        this.http = builder.build();
+        this.tls = connection.tls();
     }
 
     CompletableFuture<Answer> get(String node, String path) {
@@ -204,25 +203,36 @@ final class AdminCalls {
                 .orElseGet(() -> failures.stream().map(Answer::cause).collect(Collectors.joining("; ")));
     }
 
+    /** @return completes within the time-out; a failure becomes an answer with status 0 */
     private CompletableFuture<Answer> send(String node, String method, String path, String body, Duration timeout) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(node + path))
-                .header("Content-Type", "application/json")
-                .method(
-                        method,
-                        body.isEmpty()
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body));
-        connection.token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
-        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8))
+        NodeCall call;
+        try {
+            call = new NodeCall(URI.create(node + path), connection.token(), tls, CONNECT_TIMEOUT, timeout);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Supplier<Answer> exchange = () -> {
+            try (call) {
+                return answer(node, call.send(method, body));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        };
+        return CompletableFuture.supplyAsync(exchange, AdminCalls::startDaemon)
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((response, failure) -> failure == null
-                        ? answer(node, response)
-                        : new Answer(
-                                node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " does not answer: " + silence(failure)));
+                .exceptionally(failure -> new Answer(
+                        node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " does not answer: " + silence(failure)));
     }
 
-    private static Answer answer(String node, HttpResponse<String> response) {
-        int status = response.statusCode();
+    /** Each call has a thread of its own, so a silent node delays neither another call nor the end of the command. */
+    private static void startDaemon(Runnable task) {
+        Thread thread = new Thread(task, "call");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private static Answer answer(String node, NodeCall.Response response) {
+        int status = response.status();
         String cause =
                 node + " answers with status " + status + (status == 401 ? "; the token is missing or invalid" : "");
         try (JsonReader reader = READERS.createReader(new StringReader(response.body()))) {
@@ -237,10 +247,12 @@ final class AdminCalls {
 
     private static String silence(Throwable failure) {
         Throwable cause = CommandFailure.unwrap(failure);
-        if (cause instanceof TimeoutException || cause instanceof HttpTimeoutException) {
+        if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
             return "time-out";
         }
-        if (cause instanceof ConnectException) {
+        if (cause instanceof ConnectException
+                || cause instanceof NoRouteToHostException
+                || cause instanceof UnknownHostException) {
             return "cannot connect";
         }
         return CommandFailure.explain(cause) + (cause instanceof SSLException ? " (see --cacert)" : "");

@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
-import javax.net.ssl.HttpsURLConnection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,9 +39,12 @@ final class SaveBackup implements Callable<Integer> {
     }
 
     private BackupSource source() {
-        URI node = URI.create(node());
-        connection.tls().ifPresent(tls -> HttpsURLConnection.setDefaultSSLSocketFactory(tls.getSocketFactory()));
-        return new BackupSource(node, connection.token(), level == ReadLevel.LINEARIZABLE, connection.timeout());
+        return new BackupSource(
+                URI.create(node()),
+                connection.token(),
+                connection.tls(),
+                level == ReadLevel.LINEARIZABLE,
+                connection.timeout());
     }
 
     /** The primary if it is among the given nodes; otherwise the node with the most committed entries. */
