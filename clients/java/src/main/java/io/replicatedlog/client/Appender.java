@@ -261,7 +261,7 @@ final class Appender {
         MessageBatch first = batches.get(0);
         SharedRequest shared = batches.size() == 1 ? null : new SharedRequest(batches, waitMs);
         Call call = shared == null
-                ? new Call(nodes, first.toRequest(waitMs), first.deadlineMs())
+                ? new Call(nodes, first, waitMs, first.deadlineMs())
                 : new Call(nodes, shared, first.deadlineMs());
         pending = new Pending(batches, shared, call, nowMs);
         return Optional.of(pending);

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /**
  * One request with its retries: sent to one node after another until an answer is final or the time-out expires. All
@@ -26,8 +27,11 @@ final class Call {
 
     private final Nodes nodes;
 
-    /** {@code null} for a shared request. */
-    private final NodeRequest request;
+    /** Creates {@link #request}; {@code null} for a shared request. */
+    private final Supplier<NodeRequest> source;
+
+    /** The same for all attempts; {@code null} before {@link #send()}, and for a shared request. */
+    private volatile NodeRequest request;
 
     /** {@code null} for any other request. */
     private final SharedRequest shared;
@@ -63,20 +67,36 @@ final class Call {
 
     /** @param deadlineMs the end of the time-out, on the clock of the nodes' {@link Time} */
     Call(Nodes nodes, NodeRequest request, long deadlineMs) {
-        this(nodes, request, null, deadlineMs);
+        this(nodes, () -> request, null, request.isAppend(), request.since(), deadlineMs);
+    }
+
+    /**
+     * Creates the call for one sealed batch. Only {@link #send()} builds the body, which may have megabytes. So the copy needs no
+     * lock, and a lack of memory fails the batch like any other failure to send it.
+     *
+     * @param waitMs how long a node may wait for enough acknowledgements
+     */
+    Call(Nodes nodes, MessageBatch batch, long waitMs, long deadlineMs) {
+        this(nodes, () -> batch.toRequest(waitMs), null, true, batch.since(), deadlineMs);
     }
 
     /** Creates a call that ends once the first line has an outcome. */
     Call(Nodes nodes, SharedRequest shared, long deadlineMs) {
-        this(nodes, null, shared, deadlineMs);
+        this(nodes, null, shared, true, OptionalLong.empty(), deadlineMs);
     }
 
-    private Call(Nodes nodes, NodeRequest request, SharedRequest shared, long deadlineMs) {
+    private Call(
+            Nodes nodes,
+            Supplier<NodeRequest> source,
+            SharedRequest shared,
+            boolean isAppend,
+            OptionalLong since,
+            long deadlineMs) {
         this.nodes = nodes;
-        this.request = request;
+        this.source = source;
         this.shared = shared;
-        this.isAppend = shared != null || request.isAppend();
-        this.since = shared != null ? OptionalLong.empty() : request.since();
+        this.isAppend = isAppend;
+        this.since = since;
         this.startedMs = nodes.time().nowMs();
         this.deadlineMs = deadlineMs;
         this.token = new TokenGracePeriod(nodes.hasToken());
@@ -84,6 +104,7 @@ final class Call {
 
     /** @return an answer with status 200; completes exceptionally with a {@link LogException} */
     CompletableFuture<Reply> send() {
+        request = shared == null ? source.get() : null;
         Runnable cancelTimeout =
                 nodes.time().after(Math.max(0, deadlineMs - startedMs), () -> abort(Reason.NODES, "Timed out"));
         result.whenComplete((reply, failure) -> cancelTimeout.run());
@@ -152,7 +173,7 @@ final class Call {
             mayBeStored = isAppend;
         }
         NodeRequest variant = variant(next.mayForward(), mayHaveBeenStored);
-        int doublings = variant.length() < LARGE_BYTES ? 0 : Math.min(silences, MAX_DOUBLINGS);
+        int doublings = variant.body().length < LARGE_BYTES ? 0 : Math.min(silences, MAX_DOUBLINGS);
         CompletableFuture<Reply> sent = nodes.send(next.node(), variant, nodes.answerTimeoutMs() << doublings);
         attempt = sent;
         if (result.isDone()) {

@@ -237,7 +237,7 @@ final class HttpTransport implements Transport {
                 .header("Accept", accepted);
         if (request.isAppend()) {
             builder.header("Content-Type", request.type())
-                    .POST(new Upload(BodyPublishers.ofByteArray(request.body(), 0, request.length()), progress));
+                    .POST(new Upload(BodyPublishers.ofByteArray(request.body()), progress));
             if (!request.key().isEmpty()) {
                 builder.header("Idempotency-Key", request.key());
             }

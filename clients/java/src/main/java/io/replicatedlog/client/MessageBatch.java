@@ -2,16 +2,16 @@ package io.replicatedlog.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
  * The messages that the log stores or refuses together, under one key: a run of plain messages, or one append with a key or a
- * condition. A batch is a request of its own, or a line of a {@link SharedRequest}. Each message is written to the body when it is added.
+ * condition. A batch is a request of its own, or a line of a {@link SharedRequest}. Its messages are encoded already, so sending
+ * only copies them into a body of the exact size.
  *
  * <p>Messages of one stream, or without a stream, are sent as an array, which the log reads fastest. Otherwise each
  * message is a line with the name of its stream: only lines keep the order of messages whose streams alternate.
@@ -24,9 +24,12 @@ final class MessageBatch {
 
     private static final byte[] START = "{\"messages\":[".getBytes(US_ASCII);
 
+    private static final byte[] ATOMIC_START = {'{'};
+
     private static final String PATH = "/api/v1/append";
 
-    private static final int FIRST_BYTES = 256;
+    /** The size of the quotes around a message, and of the comma or line break after it. */
+    private static final int FRAME_BYTES = 3;
 
     /** The usual size of the members of a line beside its messages. */
     private static final int MEMBERS_BYTES = 200;
@@ -36,10 +39,9 @@ final class MessageBatch {
 
     private final AppendOptions options;
     private final long deadlineMs;
-    private final List<CallStage<Appended>> stages = new ArrayList<>();
 
-    /** The stream of each message; empty for none. */
-    private final List<String> streams = new ArrayList<>();
+    /** In the order of the appends. Never changes after {@link #seal}, so a {@link Call} may read it without a lock. */
+    private final List<Message> messages = new ArrayList<>();
 
     /** The number of sequences of messages that have the same stream. */
     private int lineCount;
@@ -60,9 +62,16 @@ final class MessageBatch {
     /** The size by which the names of the streams may enlarge the body. */
     private int streamBytes;
 
-    private byte[] body = Arrays.copyOf(START, FIRST_BYTES);
-    private int length = START.length;
-    private long messageBytes;
+    /** The sum of the sizes of {@link Message#json}. */
+    private int messageBytes;
+
+    /**
+     * One append.
+     *
+     * @param json a JSON string without its quotes; the members of a JSON object if the batch is atomic
+     * @param stream empty for none
+     */
+    private record Message(byte[] json, String stream, CallStage<Appended> stage) {}
 
     /** @param deadlineMs the time at which the request times out */
     MessageBatch(AppendOptions options, long deadlineMs) {
@@ -79,7 +88,7 @@ final class MessageBatch {
         return isOpenRun()
                 && others.isPlain()
                 && options.w().equals(others.w())
-                && stages.size() < maxEntries
+                && messages.size() < maxEntries
                 && bodyBytes() + messageBytes <= maxBytes;
     }
 
@@ -88,39 +97,32 @@ final class MessageBatch {
      * @param stream the name of its stream; empty for none
      */
     void add(byte[] message, String stream, CallStage<Appended> stage) {
-        reserve(message.length + 3);
-        body[length++] = '"';
-        System.arraycopy(message, 0, body, length, message.length);
-        length += message.length;
-        body[length++] = '"';
-        body[length++] = ',';
-        messageBytes += message.length;
-        largestMessage = Math.max(largestMessage, message.length);
-        entryCount++;
-        lineCount += !streams.isEmpty() && stream.equals(streams.get(streams.size() - 1)) ? 0 : 1;
-        stages.add(stage);
-        streams.add(stream);
+        add(new Message(message, stream, stage));
+    }
+
+    private void add(Message message) {
+        String stream = message.stream();
+        boolean continuesLine = !messages.isEmpty() && stream.equals(messages.get(messages.size() - 1).stream());
+        messages.add(message);
+        messageBytes += message.json().length;
         streamBytes += stream.isEmpty() ? 0 : STREAM_BYTES + stream.length();
+        largestMessage = Math.max(largestMessage, message.json().length);
+        entryCount++;
+        lineCount += continuesLine ? 0 : 1;
     }
 
     /**
      * Fills an empty batch.
      *
      * @param members the result of {@link AtomicAppend#json}
-     * @param messages the number of its messages
+     * @param entries the number of its messages
      */
-    void addAtomic(byte[] members, int messages, CallStage<Appended> stage) {
+    void addAtomic(byte[] members, int entries, CallStage<Appended> stage) {
         isAtomic = true;
-        entryCount = messages;
-        lineCount = 1;
-        length = 1; // keeps the opening brace
-        reserve(members.length + 1);
-        System.arraycopy(members, 0, body, length, members.length);
-        length += members.length;
-        body[length++] = ',';
+        messages.add(new Message(members, "", stage));
         messageBytes = members.length;
-        stages.add(stage);
-        streams.add("");
+        entryCount = entries;
+        lineCount = 1;
     }
 
     /**
@@ -143,14 +145,10 @@ final class MessageBatch {
      */
     NodeRequest toRequest(long waitMs) {
         if (lineCount > 1) {
-            byte[] lines = lines();
             String query = "?w=" + options.w().value() + "&timeoutMs=" + waitMs;
             return new NodeRequest(
-                    PATH + query, key, since, false, OptionalLong.empty(), "", NodeRequest.LINES, lines, lines.length);
+                    PATH + query, key, since, false, OptionalLong.empty(), "", NodeRequest.LINES, lines());
         }
-        byte[] rest = members(waitMs).append('}').toString().getBytes(US_ASCII);
-        reserve(rest.length);
-        System.arraycopy(rest, 0, body, length - 1, rest.length); // replaces the last comma
         return new NodeRequest(
                 PATH,
                 key,
@@ -159,12 +157,11 @@ final class MessageBatch {
                 expectsEndOfLog() ? options.expectedEnd() : OptionalLong.empty(),
                 options.logId(),
                 "application/json",
-                body,
-                length - 1 + rest.length);
+                object(members(waitMs).append('}')));
     }
 
-    /** Writes this sealed batch, whose messages have the same stream, as a line of a shared request. */
-    void writeLine(ByteArrayOutputStream request, long waitMs) {
+    /** Returns this sealed batch, whose messages have the same stream, as a line of a shared request. */
+    byte[] toLine(long waitMs) {
         StringBuilder rest = members(waitMs)
                 .append(",\"key\":\"")
                 .append(key.replace("\\", "\\\\"))
@@ -178,8 +175,7 @@ final class MessageBatch {
         if (!options.logId().isEmpty()) {
             rest.append(",\"logId\":\"").append(options.logId()).append('"');
         }
-        request.write(body, 0, length - 1);
-        request.writeBytes(rest.append("}\n").toString().getBytes(US_ASCII));
+        return object(rest.append("}\n"));
     }
 
     private boolean isRepeated() {
@@ -188,7 +184,7 @@ final class MessageBatch {
 
     /** Returns the JSON that follows the last message, without the closing brace. */
     private StringBuilder members(long waitMs) {
-        String stream = streams.get(0);
+        String stream = messages.get(0).stream();
         return new StringBuilder(MEMBERS_BYTES)
                 .append(isAtomic ? "" : "]")
                 .append(stream.isEmpty() ? "" : streamMembers(stream))
@@ -207,32 +203,38 @@ final class MessageBatch {
         return member + ",\"expect\":{\"" + stream + "\":" + (end == AppendOptions.EMPTY ? "null" : end) + '}';
     }
 
-    private byte[] lines() {
-        ByteArrayOutputStream lines = new ByteArrayOutputStream(bodyBytes());
-        List<byte[]> messages = messages();
-        for (int i = 0; i < messages.size(); i++) {
-            String stream = streams.get(i);
-            boolean isNamed = !stream.isEmpty();
-            lines.writeBytes((isNamed ? "{\"stream\":\"" + stream + "\",\"message\":\"" : "\"").getBytes(US_ASCII));
-            lines.writeBytes(messages.get(i));
-            lines.writeBytes((isNamed ? "\"}\n" : "\"\n").getBytes(US_ASCII));
+    /**
+     * Returns the batch as one JSON object, such as <code>{"messages":["a","b"],"w":2}</code>.
+     *
+     * @param rest the text after the last message
+     */
+    private byte[] object(StringBuilder rest) {
+        byte[] end = rest.toString().getBytes(US_ASCII);
+        if (isAtomic) {
+            return ByteBuffer.allocate(ATOMIC_START.length + messageBytes + end.length)
+                    .put(ATOMIC_START)
+                    .put(messages.get(0).json())
+                    .put(end)
+                    .array();
         }
-        return lines.toByteArray();
+        ByteBuffer body = ByteBuffer.allocate(START.length + framedBytes() - 1 + end.length)
+                .put(START);
+        for (Message message : messages) {
+            body.put((byte) '"').put(message.json()).put((byte) '"').put((byte) ',');
+        }
+        return body.put(body.position() - 1, end).array(); // replaces the last comma
     }
 
-    /** Returns the messages in JSON, without quotes. */
-    private List<byte[]> messages() {
-        List<byte[]> messages = new ArrayList<>(stages.size());
-        int at = START.length + 1;
-        while (messages.size() < stages.size()) {
-            int end = at;
-            while (body[end] != '"') {
-                end += body[end] == '\\' ? 2 : 1;
-            }
-            messages.add(Arrays.copyOfRange(body, at, end));
-            at = end + 3; // skips the quotes and the comma between two messages
+    /** Returns a line for each message: <code>{"stream":"s","message":"a"}</code>, or {@code "a"} without a stream. */
+    private byte[] lines() {
+        ByteBuffer body = ByteBuffer.allocate(framedBytes() + streamBytes);
+        for (Message message : messages) {
+            boolean isNamed = !message.stream().isEmpty();
+            body.put((isNamed ? "{\"stream\":\"" + message.stream() + "\",\"message\":\"" : "\"").getBytes(US_ASCII))
+                    .put(message.json())
+                    .put((isNamed ? "\"}\n" : "\"\n").getBytes(US_ASCII));
         }
-        return messages;
+        return body.array();
     }
 
     /**
@@ -254,15 +256,19 @@ final class MessageBatch {
     }
 
     boolean isDivisible() {
-        return isOpenRun() && stages.size() > 1;
+        return isOpenRun() && messages.size() > 1;
     }
 
     boolean expectsEndOfLog() {
-        return options.expectedEnd().isPresent() && streams.get(0).isEmpty();
+        return options.expectedEnd().isPresent() && messages.get(0).stream().isEmpty();
     }
 
     void markMayBeStored() {
         mayBeStored = true;
+    }
+
+    OptionalLong since() {
+        return since;
     }
 
     long deadlineMs() {
@@ -271,7 +277,7 @@ final class MessageBatch {
 
     /** Returns the number of appends. */
     int messageCount() {
-        return stages.size();
+        return messages.size();
     }
 
     /** Returns the number of entries that the log would store. */
@@ -290,13 +296,8 @@ final class MessageBatch {
      * @return the first half and the second half
      */
     List<MessageBatch> split() {
-        MessageBatch first = new MessageBatch(options, deadlineMs);
-        MessageBatch second = new MessageBatch(options, deadlineMs);
-        List<byte[]> messages = messages();
-        for (int i = 0; i < messages.size(); i++) {
-            (i < messages.size() / 2 ? first : second).add(messages.get(i), streams.get(i), stages.get(i));
-        }
-        return List.of(first, second);
+        int half = messages.size() / 2;
+        return List.of(part(0, half), part(half, messages.size()));
     }
 
     /** Returns the batches that are the lines of this one in a shared request: a line has only one stream. */
@@ -305,14 +306,20 @@ final class MessageBatch {
             return List.of(this);
         }
         List<MessageBatch> parts = new ArrayList<>(lineCount);
-        List<byte[]> messages = messages();
-        for (int i = 0; i < messages.size(); i++) {
-            if (i == 0 || !streams.get(i).equals(streams.get(i - 1))) {
-                parts.add(new MessageBatch(options, deadlineMs));
+        int from = 0;
+        for (int to = 1; to <= messages.size(); to++) {
+            if (to == messages.size() || !messages.get(to).stream().equals(messages.get(from).stream())) {
+                parts.add(part(from, to));
+                from = to;
             }
-            parts.get(parts.size() - 1).add(messages.get(i), streams.get(i), stages.get(i));
         }
         return parts;
+    }
+
+    private MessageBatch part(int from, int to) {
+        MessageBatch part = new MessageBatch(options, deadlineMs);
+        messages.subList(from, to).forEach(part::add);
+        return part;
     }
 
     /** Returns the number of lines in a shared request; more than 1 if not all messages have the same stream. */
@@ -327,7 +334,11 @@ final class MessageBatch {
 
     /** Returns the current size of the body, at most. */
     int bodyBytes() {
-        return length + streamBytes;
+        return isAtomic ? ATOMIC_START.length + messageBytes + 1 : START.length + framedBytes() + streamBytes;
+    }
+
+    private int framedBytes() {
+        return messageBytes + FRAME_BYTES * messages.size();
     }
 
     /** Returns the size of the messages in JSON, without the rest of the body. */
@@ -338,8 +349,8 @@ final class MessageBatch {
     /** Returns the number of appends for which a thread blocks. */
     int awaitedCount() {
         int count = 0;
-        for (CallStage<Appended> stage : stages) {
-            count += stage.isAwaited() ? 1 : 0;
+        for (Message message : messages) {
+            count += message.stage().isAwaited() ? 1 : 0;
         }
         return count;
     }
@@ -355,15 +366,9 @@ final class MessageBatch {
     /** Gives each message its result. The messages have consecutive offsets. */
     void decide(AppendOutcome outcome, Completions completions) {
         Appended first = outcome.first();
-        for (int i = 0; i < stages.size(); i++) {
+        for (int i = 0; i < messages.size(); i++) {
             Appended appended = first == null ? null : new Appended(first.offset() + i, first.w(), first.acks());
-            completions.decide(stages.get(i), appended, outcome.failure());
-        }
-    }
-
-    private void reserve(int more) {
-        if (length + more > body.length) {
-            body = Arrays.copyOf(body, Math.max(length + more, 2 * body.length));
+            completions.decide(messages.get(i).stage(), appended, outcome.failure());
         }
     }
 }

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * @param expectedEnd the end that the log must have for the append; empty for no condition
  * @param logId the log for which the request is meant; empty for any log
  * @param type the media type of the body; empty for a read
- * @param body the messages of an append, in the first {@code length} bytes; never modified
+ * @param body the messages of an append; never modified
  */
 record NodeRequest(
         String path,
@@ -22,8 +22,7 @@ record NodeRequest(
         OptionalLong expectedEnd,
         String logId,
         String type,
-        byte[] body,
-        int length) {
+        byte[] body) {
 
     static final String LINES = "application/x-ndjson";
 
@@ -32,8 +31,7 @@ record NodeRequest(
     }
 
     static NodeRequest read(String path, String logId) {
-        return new NodeRequest(
-                path, null, OptionalLong.empty(), false, OptionalLong.empty(), logId, "", new byte[0], 0);
+        return new NodeRequest(path, null, OptionalLong.empty(), false, OptionalLong.empty(), logId, "", new byte[0]);
     }
 
     boolean isAppend() {
@@ -50,12 +48,11 @@ record NodeRequest(
                 expectedEnd,
                 logId,
                 type,
-                body,
-                length);
+                body);
     }
 
     /** Returns the request, marked as a repetition: the log may already have the messages. */
     NodeRequest asRepeated() {
-        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body, length);
+        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body);
     }
 }

@@ -30,7 +30,7 @@ final class SharedRequest {
     private final long waitMs;
     private final List<AppendOutcome> outcomes = new ArrayList<>();
 
-    /** @param waitMs as for {@link MessageBatch#toRequest} */
+    /** @param waitMs how long a node may wait for enough acknowledgements of a line */
     SharedRequest(List<MessageBatch> lines, long waitMs) {
         this.lines = lines;
         this.waitMs = waitMs;
@@ -44,10 +44,10 @@ final class SharedRequest {
             if (isRepeated) {
                 line.markMayBeStored();
             }
-            line.writeLine(body, waitMs);
+            body.writeBytes(line.toLine(waitMs));
         }
         OptionalLong none = OptionalLong.empty();
-        return new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray(), body.size());
+        return new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray());
     }
 
     /**

@@ -122,7 +122,7 @@ class AppenderLimitsTest extends AppenderFixture {
 
         for (int offset = 0; !last.isDone(); ) {
             Sent sent = nodes.next();
-            nodes.advance(sent.request().length() / 500 + 1);
+            nodes.advance(sent.request().body().length / 500 + 1);
             assertThat(sent.reply()).isNotCancelled();
             sent.stored(offset);
             offset += HttpNode.messages(sent.body()).size();

@@ -27,8 +27,7 @@ class CallTest {
             OptionalLong.empty(),
             "",
             "application/json",
-            new byte[0],
-            0);
+            new byte[0]);
 
     private ScriptedNodes nodes = new ScriptedNodes(3);
     private Call call;
@@ -91,7 +90,7 @@ class CallTest {
     void shouldWaitLongerForALargeRequestAfterEachSilence() {
         nodes.next().stored(0);
         OptionalLong none = OptionalLong.empty();
-        start(new NodeRequest("/api/v1/append", "key", none, false, none, "", "", new byte[1 << 20], 1 << 20));
+        start(new NodeRequest("/api/v1/append", "key", none, false, none, "", "", new byte[1 << 20]));
         nodes.next();
         nodes.advance(ScriptedNodes.ANSWER_TIMEOUT_MS);
 

@@ -172,10 +172,7 @@ class LogClientAppendTest {
         OptionalLong none = OptionalLong.empty();
 
         transport
-                .send(
-                        0,
-                        new NodeRequest("/upload", "k", none, false, none, "", "a/b", body, body.length),
-                        parts::incrementAndGet)
+                .send(0, new NodeRequest("/upload", "k", none, false, none, "", "a/b", body), parts::incrementAndGet)
                 .join();
         transport.close();
 

@@ -57,7 +57,7 @@ final class ScriptedNodes implements Transport {
         }
 
         String body() {
-            return new String(request.body(), 0, request.length(), UTF_8);
+            return new String(request.body(), UTF_8);
         }
     }
 
