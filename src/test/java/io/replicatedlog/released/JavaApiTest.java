@@ -24,12 +24,17 @@ import org.junit.jupiter.api.Test;
 class JavaApiTest {
 
     private static final String CLIENT = "io.replicatedlog.client";
+
+    /** The list of a release must not promise these packages. */
+    private static final String NOT_EXPORTED = CLIENT + ".internal";
+
     private static final Set<String> OF_EVERY_OBJECT = Set.of("equals", "hashCode", "toString");
 
     @Test
     void shouldStillHaveEveryPublicClassAndMember() {
         List<String> api = new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages(CLIENT).stream()
+                        .filter(type -> !type.getPackageName().startsWith(NOT_EXPORTED))
                         .filter(type -> !type.isAnonymousClass() && !type.isLocalClass())
                         .map(JavaClass::reflect)
                         .filter(JavaApiTest::isVisible)

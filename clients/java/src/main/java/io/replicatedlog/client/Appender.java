@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.json.JsonText;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -275,7 +276,7 @@ final class Appender {
             reply = CompletableFuture.failedFuture(e);
         }
         reply.thenApply(answer -> request.shared() == null
-                        ? List.of(new AppendOutcome(ReplyJson.appended(ReplyJson.object(answer.body())), null))
+                        ? List.of(new AppendOutcome(ReplyJson.appended(JsonText.object(answer.body())), null))
                         : request.shared().outcomes())
                 .whenComplete((outcomes, failure) -> proceed(() -> finish(
                         request,

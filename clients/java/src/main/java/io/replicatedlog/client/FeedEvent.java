@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.json.JsonText;
 import jakarta.json.JsonStructure;
 import java.util.Optional;
 
@@ -26,7 +27,7 @@ public sealed interface FeedEvent {
 
         /** Parses the message. Empty unless it is one JSON object or array. */
         public Optional<JsonStructure> data() {
-            return ReplyJson.structure(message);
+            return JsonText.structure(message);
         }
     }
 

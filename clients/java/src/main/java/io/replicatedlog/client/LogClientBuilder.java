@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.consumer.ConsumerInstances;
+import io.replicatedlog.client.internal.json.JsonText;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +140,7 @@ public final class LogClientBuilder {
      * @throws IllegalStateException if no provider of JSON Processing is found
      */
     public LogClient build() {
-        ReplyJson.requireProvider();
+        JsonText.requireProvider();
         ClientThreads own = new ClientThreads();
         HttpClient.Builder http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.json.JsonText;
 import java.util.List;
 
 /**
@@ -20,8 +21,8 @@ record LogEvents(String path, Delivered delivered, Level level) implements Event
     public List<LogEvent> receive(EventParser.Event event) {
         return switch (event.name()) {
             case "entry" -> delivered.receiveEntry(ReplyJson.entry(event.data()));
-            case "cut" -> delivered.receiveCut(ReplyJson.number(event.data(), "end"));
-            case "trimmed" -> delivered.receiveTrimmed(ReplyJson.number(event.data(), "start"));
+            case "cut" -> delivered.receiveCut(JsonText.number(event.data(), "end"));
+            case "trimmed" -> delivered.receiveTrimmed(JsonText.number(event.data(), "start"));
             case EventParser.ID -> {
                 delivered.receiveExamined(Long.parseLong(event.data()));
                 yield List.of();

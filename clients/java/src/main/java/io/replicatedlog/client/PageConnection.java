@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.EventParser.Event;
+import io.replicatedlog.client.internal.json.JsonText;
 import jakarta.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -161,8 +162,8 @@ final class PageConnection implements Connection {
 
     /** @return false if the page may not continue the entries that this connection has passed on */
     private boolean convert(Reply reply, List<Event> events) {
-        JsonObject page = ReplyJson.object(reply.body());
-        long committed = ReplyJson.number(page, "committed");
+        JsonObject page = JsonText.object(reply.body());
+        long committed = JsonText.number(page, "committed");
         if (isOpen() && !logId.isEmpty() && !reply.logId().isEmpty() && !logId.equals(reply.logId())) {
             if (committed < from) {
                 events.add(new Event("cut", "{\"end\":" + committed + "}"));
@@ -172,16 +173,16 @@ final class PageConnection implements Connection {
         List<JsonObject> entries = page.getJsonArray("entries").getValuesAs(JsonObject.class);
         if (!entries.isEmpty()) {
             // Two entries of one epoch come from one primary, so the second one continues the first.
-            if (uncertainEpoch >= 0 && uncertainEpoch != ReplyJson.number(entries.get(0), "epoch")) {
+            if (uncertainEpoch >= 0 && uncertainEpoch != JsonText.number(entries.get(0), "epoch")) {
                 return false;
             }
             JsonObject last = entries.get(entries.size() - 1);
-            boolean isCertain = ReplyJson.number(last, "offset") < committed
+            boolean isCertain = JsonText.number(last, "offset") < committed
                     && !reply.logId().isEmpty();
-            uncertainEpoch = isCertain ? -1 : ReplyJson.number(last, "epoch");
+            uncertainEpoch = isCertain ? -1 : JsonText.number(last, "epoch");
         }
         entries.forEach(entry -> events.add(new Event("entry", entry.toString())));
-        from = Math.max(from, ReplyJson.number(page, "next"));
+        from = Math.max(from, JsonText.number(page, "next"));
         events.add(new Event(EventParser.ID, Long.toString(from - 1)));
         events.add(new Event("position", "{\"next\":" + from + "}"));
         return true;

@@ -1,113 +1,19 @@
 package io.replicatedlog.client;
 
-import jakarta.json.Json;
+import static io.replicatedlog.client.internal.json.JsonText.number;
+import static io.replicatedlog.client.internal.json.JsonText.object;
+
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
-import jakarta.json.JsonReader;
-import jakarta.json.JsonReaderFactory;
-import jakarta.json.JsonStructure;
-import jakarta.json.stream.JsonParser;
-import jakarta.json.stream.JsonParserFactory;
-import java.io.StringReader;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Supplier;
 
-/** Parses the JSON of answers and events. */
+/** Converts the JSON of answers and events to the types of the client. */
 final class ReplyJson {
 
     private static final String TYPES = "urn:replicated-log:problem:";
 
-    /** The parser factory of the provider; {@code null} before the first use. */
-    private static volatile JsonReaderFactory readers;
-
-    private static volatile JsonParserFactory parsers;
-
     private ReplyJson() {}
-
-    /**
-     * Finds the provider of JSON Processing.
-     *
-     * @throws IllegalStateException if no provider is found
-     */
-    static void requireProvider() {
-        try {
-            readers = find(ReplyJson::newReaders);
-        } catch (JsonException | NoClassDefFoundError e) {
-            throw new IllegalStateException(
-                    "No provider of JSON Processing found: add org.eclipse.parsson:parsson to the class path, or use a"
-                            + " platform that has one",
-                    e);
-        }
-    }
-
-    /**
-     * Creates the factory with the class loader of the client. This class loader usually finds a provider, and does not
-     * depend on the calling thread. If it finds none, the context class loader of the thread is used.
-     */
-    private static <T> T find(Supplier<T> factory) {
-        Thread thread = Thread.currentThread();
-        ClassLoader known = thread.getContextClassLoader();
-        thread.setContextClassLoader(ReplyJson.class.getClassLoader());
-        try {
-            return factory.get();
-        } catch (JsonException e) {
-            thread.setContextClassLoader(known);
-            return factory.get();
-        } finally {
-            thread.setContextClassLoader(known);
-        }
-    }
-
-    private static JsonReaderFactory newReaders() {
-        return Json.createReaderFactory(Map.of());
-    }
-
-    /** Empty unless the text is one object or array, within the limits of the provider. */
-    static Optional<JsonStructure> structure(String text) {
-        String start = text.stripLeading();
-        if (!start.startsWith("{") && !start.startsWith("[")) {
-            return Optional.empty();
-        }
-        JsonParserFactory found = parsers;
-        if (found == null) {
-            found = find(() -> Json.createParserFactory(Map.of()));
-            parsers = found;
-        }
-        try (JsonParser parser = found.createParser(new StringReader(text))) {
-            parser.next();
-            JsonStructure value = (JsonStructure) parser.getValue();
-            return parser.hasNext() ? Optional.empty() : Optional.of(value);
-        } catch (RuntimeException e) { // providers report their limits with exceptions of any type
-            return Optional.empty();
-        }
-    }
-
-    private static JsonReaderFactory readers() {
-        JsonReaderFactory found = readers;
-        if (found == null) {
-            found = find(ReplyJson::newReaders);
-            readers = found;
-        }
-        return found;
-    }
-
-    /** @throws JsonException if the text is not a JSON object */
-    static JsonObject object(String json) {
-        try (JsonReader reader = readers().createReader(new StringReader(json))) {
-            return reader.readObject();
-        }
-    }
-
-    static long number(String json, String name) {
-        return number(object(json), name);
-    }
-
-    static long number(JsonObject object, String name) {
-        return object.getJsonNumber(name).longValue();
-    }
 
     private static long optional(JsonObject object, String name) {
         return object.get(name) instanceof JsonNumber number ? number.longValue() : -1;

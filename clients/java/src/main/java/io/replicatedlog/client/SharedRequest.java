@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.json.JsonText;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -63,7 +64,7 @@ final class SharedRequest {
         }
         Optional<Reply> first = Optional.empty();
         for (int i = 0; i < lines.size(); i++) {
-            JsonObject answer = ReplyJson.object(answers.get(i));
+            JsonObject answer = JsonText.object(answers.get(i));
             int status = answer.getInt("status", answer.getBoolean("satisfied", true) ? 200 : 202);
             Reply line = new Reply(status, reply.retryAfterMs(), reply.logId(), answers.get(i));
             if (status != SKIPPED && !answer.getString("appended", "").equals("no")) {

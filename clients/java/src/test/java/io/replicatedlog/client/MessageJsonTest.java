@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.client.internal.json.JsonText;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +27,7 @@ class MessageJsonTest {
             }
             String json = new String(MessageJson.of(text.toString(), MAX_BYTES), UTF_8);
 
-            assertThat(ReplyJson.object("{\"message\":\"" + json + "\"}").getString("message"))
+            assertThat(JsonText.object("{\"message\":\"" + json + "\"}").getString("message"))
                     .isEqualTo(text.toString());
         }
     }

@@ -52,7 +52,6 @@ public final class ConsumerInstances {
         if (isClosed) {
             throw new IllegalStateException("The client is closed");
         }
-        ConsumerJson.provider(); // on the application's thread, whose class loader may be needed
         RunningConsumer consumer = new RunningConsumer(
                 assignment, options, instanceName(), clients.get(), executors.get(), isAnyThreadAllowed, handler);
         consumer.start();

@@ -4,6 +4,7 @@ import static io.replicatedlog.client.consumer.SimulatedLog.BILLING;
 
 import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.consumer.Attempt.Output;
+import io.replicatedlog.client.internal.json.JsonText;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -150,7 +151,7 @@ final class ConsumerInvariants {
 
     private static long offsetOf(Output output) {
         return output.stream().equals(BILLING.failedStream())
-                ? ConsumerJson.parse(output.message()).getInt("offset")
+                ? JsonText.object(output.message()).getInt("offset")
                 : Long.parseLong(output.message());
     }
 
