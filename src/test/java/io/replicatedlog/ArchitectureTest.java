@@ -208,6 +208,14 @@ class ArchitectureTest {
             .resideInAnyPackage(ROOT + "log..", "java..");
 
     @ArchTest
+    static final ArchRule CLIENT_INTERNALS_USE_NO_EXPORTED_CLASS = classes()
+            .that()
+            .resideInAPackage(ROOT + "client.internal..")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(ROOT + "client.internal..", "java..", "jakarta.json..");
+
+    @ArchTest
     static final ArchRule A_NODE_NEEDS_NO_PLATFORM = noClasses()
             .that(SIMULATED)
             .should()

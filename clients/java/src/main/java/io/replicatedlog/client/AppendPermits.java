@@ -1,5 +1,7 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.threads.CallStage;
+import io.replicatedlog.client.internal.threads.Completions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;

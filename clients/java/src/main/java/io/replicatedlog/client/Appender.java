@@ -1,7 +1,13 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.MessageJson;
+import io.replicatedlog.client.internal.threads.CallStage;
+import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.Stage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

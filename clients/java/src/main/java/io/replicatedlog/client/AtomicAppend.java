@@ -3,6 +3,7 @@ package io.replicatedlog.client;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 
+import io.replicatedlog.client.internal.json.MessageJson;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

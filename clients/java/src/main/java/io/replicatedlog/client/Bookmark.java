@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.NodeRequest;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,9 +21,6 @@ import java.util.regex.Pattern;
  */
 public record Bookmark(String logId, long offset) {
 
-    /** The form of a log's id, which is safe in a header. */
-    static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9-]{0,64}");
-
     /** Before the first entry that a log still has. As a condition, it expects a stream without entries. */
     public static final Bookmark START = new Bookmark("", -1);
 
@@ -30,7 +28,7 @@ public record Bookmark(String logId, long offset) {
 
     /** @throws IllegalArgumentException if no log can have this id or this offset */
     public Bookmark {
-        if (!LOG_ID.matcher(logId).matches() || offset < -1) {
+        if (!NodeRequest.LOG_ID.matcher(logId).matches() || offset < -1) {
             throw new IllegalArgumentException("Invalid bookmark: log \"" + logId + "\", offset " + offset);
         }
     }

@@ -1,6 +1,12 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.http.Route;
+import io.replicatedlog.client.internal.http.TokenGracePeriod;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.Optional;
@@ -65,7 +71,7 @@ final class Call {
      */
     private String lastAnswer;
 
-    /** @param deadlineMs the end of the time-out, on the clock of the nodes' {@link Time} */
+    /** @param deadlineMs the end of the time-out, on the clock of the nodes */
     Call(Nodes nodes, NodeRequest request, long deadlineMs) {
         this(nodes, () -> request, null, request.isAppend(), request.since(), deadlineMs);
     }
@@ -228,9 +234,9 @@ final class Call {
             nodes.route().redirected(node, nowMs);
             retry(node, true, "not the primary", mayHaveBeenStored);
         } else if (reply.status() == 404 && shared != null) {
-            refuse(ReplyJson.problem(reply), mayHaveBeenStored);
+            refuse(ProblemDocument.of(reply), mayHaveBeenStored);
         } else {
-            ProblemDocument problem = ReplyJson.problem(reply);
+            ProblemDocument problem = ProblemDocument.of(reply);
             boolean isUnknown = mayHaveBeenStored || !problem.isNothingAppended();
             if (token.isFinal(reply, nowMs)) {
                 refuse(problem, isUnknown);
@@ -265,7 +271,7 @@ final class Call {
             retry(node, true, "stored, but not on enough nodes yet: " + reply.body(), isUnknown);
         } else {
             nodes.route().failed(node, nodes.time().nowMs(), reply.retryAfterMs(), tookMs);
-            retry(node, true, ReplyJson.problem(reply).toString(), isUnknown);
+            retry(node, true, ProblemDocument.of(reply).toString(), isUnknown);
         }
     }
 

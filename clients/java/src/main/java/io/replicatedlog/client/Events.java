@@ -1,5 +1,7 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.events.EventParser;
+import io.replicatedlog.client.internal.http.NodeRequest;
 import java.util.List;
 
 /**

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.NodeRequest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,6 +3,16 @@ package io.replicatedlog.client;
 import static java.util.logging.Level.WARNING;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.events.Connection;
+import io.replicatedlog.client.internal.events.EventConnection;
+import io.replicatedlog.client.internal.events.EventParser;
+import io.replicatedlog.client.internal.events.PageConnection;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.http.Route;
+import io.replicatedlog.client.internal.http.TokenGracePeriod;
+import io.replicatedlog.client.internal.threads.Serial;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -296,7 +306,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     public void refused(Reply reply) {
         withoutTokenSinceMs = null;
         if (token.isFinal(reply, nodes.time().nowMs())) {
-            RefusedException refused = RefusedException.of(ReplyJson.problem(reply));
+            RefusedException refused = RefusedException.of(ProblemDocument.of(reply));
             end(() -> subscriber.onError(refused));
         } else {
             reconnect(

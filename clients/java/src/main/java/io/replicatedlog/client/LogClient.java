@@ -44,9 +44,6 @@ import java.util.function.Consumer;
  */
 public class LogClient implements AutoCloseable {
 
-    /** Why appends and reads fail after {@link #close}. */
-    static final String CLOSED = "The client was closed";
-
     static final String ENTRIES = "/api/v1/entries";
 
     private static final AppendOptions OPTIONS = new AppendOptions();

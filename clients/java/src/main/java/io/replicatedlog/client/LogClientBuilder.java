@@ -1,7 +1,18 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.consumer.ConsumerInstances;
+import io.replicatedlog.client.internal.http.ClosableHttpClient;
+import io.replicatedlog.client.internal.http.HttpTransport;
+import io.replicatedlog.client.internal.http.NodeUrls;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Route;
+import io.replicatedlog.client.internal.http.Transport;
 import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.threads.Callbacks;
+import io.replicatedlog.client.internal.threads.ClientThreads;
+import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.SystemTime;
+import io.replicatedlog.client.internal.threads.Time;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;

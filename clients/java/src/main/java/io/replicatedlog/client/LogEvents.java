@@ -1,5 +1,7 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.events.EventParser;
+import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.json.JsonText;
 import java.util.List;
 

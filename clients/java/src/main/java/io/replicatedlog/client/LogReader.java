@@ -1,6 +1,12 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.http.Transport;
+import io.replicatedlog.client.internal.threads.CallStage;
+import io.replicatedlog.client.internal.threads.Completions;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +48,7 @@ final class LogReader {
     <T> CompletableFuture<T> fetch(NodeRequest request, Function<Reply, T> parser) {
         Call call = new Call(nodes, request, nodes.time().nowMs() + timeoutMs);
         CompletableFuture<Reply> reply = call.send();
-        cancelOnClose(reply, () -> call.abort(Reason.CLOSED, LogClient.CLOSED));
+        cancelOnClose(reply, () -> call.abort(Reason.CLOSED, Transport.CLOSED));
         return reply.thenApply(parser).exceptionally(failure -> {
             throw call.exception(failure);
         });

@@ -1,5 +1,7 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.ProblemDocument;
+
 /**
  * The application depends on a log that is no longer there: a {@link Bookmark} is of another log, or the log lacks the
  * entry at a {@link Position}. Either the log was restored or replaced, or, at {@link Level#LOCAL}, a fail-over removed

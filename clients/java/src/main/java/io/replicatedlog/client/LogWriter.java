@@ -2,6 +2,8 @@ package io.replicatedlog.client;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import io.replicatedlog.client.internal.http.Transport;
+import io.replicatedlog.client.internal.json.MessageJson;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,6 +69,6 @@ final class LogWriter {
             LOG.warning(() -> "Closed after " + closeTimeoutMs
                     + " ms with pending appends or callbacks; the appends fail, and the callbacks run later");
         }
-        appender.abort(LogClient.CLOSED);
+        appender.abort(Transport.CLOSED);
     }
 }

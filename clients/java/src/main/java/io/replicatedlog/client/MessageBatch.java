@@ -2,6 +2,9 @@ package io.replicatedlog.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.threads.CallStage;
+import io.replicatedlog.client.internal.threads.Completions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

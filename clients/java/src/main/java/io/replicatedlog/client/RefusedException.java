@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.ProblemDocument;
 import java.util.Optional;
 import java.util.OptionalLong;
 

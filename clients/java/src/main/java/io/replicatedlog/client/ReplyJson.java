@@ -3,21 +3,14 @@ package io.replicatedlog.client;
 import static io.replicatedlog.client.internal.json.JsonText.number;
 import static io.replicatedlog.client.internal.json.JsonText.object;
 
-import jakarta.json.JsonException;
-import jakarta.json.JsonNumber;
+import io.replicatedlog.client.internal.http.Reply;
 import jakarta.json.JsonObject;
 import java.util.List;
 
 /** Converts the JSON of answers and events to the types of the client. */
 final class ReplyJson {
 
-    private static final String TYPES = "urn:replicated-log:problem:";
-
     private ReplyJson() {}
-
-    private static long optional(JsonObject object, String name) {
-        return object.get(name) instanceof JsonNumber number ? number.longValue() : -1;
-    }
 
     /** Parses the answer to an append; the result is the one of the first message. */
     static Appended appended(JsonObject answer) {
@@ -78,39 +71,5 @@ final class ReplyJson {
                 number(entry, "epoch"),
                 number(entry, "timestamp"),
                 entry.getString("message"));
-    }
-
-    /**
-     * Parses an error. Proxies and servers also answer with errors of their own, which are not problem documents and
-     * contain no information about the messages.
-     */
-    static ProblemDocument problem(Reply reply) {
-        try {
-            JsonObject problem = object(reply.body());
-            return new ProblemDocument(
-                    reply.status(),
-                    problem.getString("type", "").replace(TYPES, ""),
-                    problem.getString("detail", meaning(reply.status())),
-                    problem.containsKey("appended")
-                            ? problem.getString("appended", "").equals("no")
-                            : reply.isFinal(), // JSON of a proxy
-                    optional(problem, "start"),
-                    optional(problem, "end"),
-                    problem.getString("stream", ""));
-        } catch (JsonException e) {
-            return new ProblemDocument(reply.status(), "", meaning(reply.status()), reply.isFinal(), -1, -1, "");
-        }
-    }
-
-    /** Describes an answer that has no explanation. */
-    private static String meaning(int status) {
-        return "Status " + status + " from a node or a proxy: "
-                + switch (status) {
-                    case 301, 302, 303, 307, 308 -> "the client follows no redirect; correct the URLs of the nodes";
-                    case 401 -> "the token is missing or invalid";
-                    case 403 -> "permission denied";
-                    case 413 -> "the request is too large";
-                    default -> "the answer gives no reason";
-                };
     }
 }

@@ -1,5 +1,8 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.json.JsonText;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
@@ -73,7 +76,7 @@ final class SharedRequest {
             if (outcomes.size() == i && status == 200) {
                 outcomes.add(new AppendOutcome(ReplyJson.appended(answer), null));
             } else if (outcomes.size() == i && status != SKIPPED && line.isFinal()) {
-                outcomes.add(new AppendOutcome(null, RefusedException.of(ReplyJson.problem(line))));
+                outcomes.add(new AppendOutcome(null, RefusedException.of(ProblemDocument.of(line))));
             } else if (i == 0) {
                 first = Optional.of(line);
             }

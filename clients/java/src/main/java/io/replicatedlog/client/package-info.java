@@ -17,6 +17,10 @@
  * <p><b>Behind a proxy that buffers events,</b> a follower logs a warning, and continues with reads that wait for entries. It
  * then notices a cut, or a position beyond a replaced log, only once the log has an entry at that offset again.
  *
+ * <p><b>Where a class belongs.</b> Classes that are not for applications are below {@code internal}, which the module does not
+ * export. Appends, retries and subscriptions stay in this package, without being public: they create its exceptions and read its
+ * options, and those constructors and methods must not become public.
+ *
  * <p>Start with {@link io.replicatedlog.client.LogClient}. Page: {@code docs/java-client.md}.
  */
 package io.replicatedlog.client;

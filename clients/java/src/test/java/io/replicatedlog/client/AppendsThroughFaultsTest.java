@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.MessageJson;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.net.ConnectException;

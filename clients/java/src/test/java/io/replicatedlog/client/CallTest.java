@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Reply;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.OptionalLong;

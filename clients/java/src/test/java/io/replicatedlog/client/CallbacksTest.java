@@ -3,6 +3,12 @@ package io.replicatedlog.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.client.internal.threads.CallStage;
+import io.replicatedlog.client.internal.threads.Callbacks;
+import io.replicatedlog.client.internal.threads.ClientThreads;
+import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.Stage;
+import io.replicatedlog.client.internal.threads.SystemTime;
 import io.replicatedlog.runtime.LogLines;
 import java.util.ArrayList;
 import java.util.List;
@@ -188,7 +194,7 @@ class CallbacksTest {
         Callbacks refused = new Callbacks(task -> Thrown.raise(thrown), own);
         CountDownLatch ran = new CountDownLatch(2);
 
-        try (LogLines log = new LogLines(Callbacks.class)) {
+        try (LogLines log = new LogLines("io.replicatedlog.client.Callbacks")) {
             refused.execute(ran::countDown);
             refused.execute(ran::countDown);
 

@@ -3,7 +3,8 @@ package io.replicatedlog.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.client.EventParser.Event;
+import io.replicatedlog.client.internal.events.EventParser;
+import io.replicatedlog.client.internal.events.EventParser.Event;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

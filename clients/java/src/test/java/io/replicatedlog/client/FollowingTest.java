@@ -8,6 +8,7 @@ import io.replicatedlog.client.LogEvent.Cut;
 import io.replicatedlog.client.LogEvent.Entry;
 import io.replicatedlog.client.LogEvent.Trimmed;
 import io.replicatedlog.client.ScriptedNodes.Sent;
+import io.replicatedlog.client.internal.http.BearerToken;
 import io.replicatedlog.runtime.LogLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;

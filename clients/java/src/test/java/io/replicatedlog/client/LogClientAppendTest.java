@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
+import io.replicatedlog.client.internal.http.ClosableHttpClient;
+import io.replicatedlog.client.internal.http.HttpTransport;
+import io.replicatedlog.client.internal.http.NodeRequest;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.time.Duration;

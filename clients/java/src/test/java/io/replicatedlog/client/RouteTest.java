@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.client.internal.http.Route;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -3,6 +3,13 @@ package io.replicatedlog.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.http.Route;
+import io.replicatedlog.client.internal.http.Transport;
+import io.replicatedlog.client.internal.threads.Callbacks;
+import io.replicatedlog.client.internal.threads.Completions;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Deque;

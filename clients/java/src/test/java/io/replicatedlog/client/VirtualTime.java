@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.threads.Time;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;

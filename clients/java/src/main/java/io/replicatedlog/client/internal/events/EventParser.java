@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.events;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,9 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /** Parses a stream of server-sent events that arrives in parts of any size. Reads each byte once. Not thread-safe. */
-final class EventParser {
+public final class EventParser {
 
-    static final String ID = "id";
+    public static final String ID = "id";
 
     private static final String BYTE_ORDER_MARK = "\uFEFF";
 
@@ -33,10 +33,10 @@ final class EventParser {
      * A complete event. An id without data becomes an event with the name {@value #ID}, and the id as its data. The
      * parser ignores other events without data.
      */
-    record Event(String name, String data) {}
+    public record Event(String name, String data) {}
 
     /** @return the events that are complete now */
-    List<Event> read(ByteBuffer bytes) {
+    public List<Event> read(ByteBuffer bytes) {
         List<Event> events = new ArrayList<>();
         while (bytes.hasRemaining()) {
             int end = bytes.position();

@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,17 +14,17 @@ import java.util.function.Function;
  * A stage whose dependent actions are callbacks: they run in the queue of {@link Callbacks}. A callback that blocks in {@link #join} or
  * {@link #get} lets the queue continue, because the result may come from a later callback. Thread-safe.
  */
-sealed class Stage<T> extends CompletableFuture<T> permits CallStage {
+public sealed class Stage<T> extends CompletableFuture<T> permits CallStage {
 
     private final Callbacks callbacks;
 
     private volatile boolean isAwaited;
 
-    Stage(Callbacks callbacks) {
+    public Stage(Callbacks callbacks) {
         this.callbacks = callbacks;
     }
 
-    static <T> Stage<T> failed(Callbacks callbacks, Throwable failure) {
+    public static <T> Stage<T> failed(Callbacks callbacks, Throwable failure) {
         Stage<T> stage = new Stage<>(callbacks);
         stage.completeExceptionally(failure);
         return stage;
@@ -36,7 +36,7 @@ sealed class Stage<T> extends CompletableFuture<T> permits CallStage {
     }
 
     /** Returns whether a thread has blocked to wait for this stage. */
-    final boolean isAwaited() {
+    public final boolean isAwaited() {
         return isAwaited;
     }
 

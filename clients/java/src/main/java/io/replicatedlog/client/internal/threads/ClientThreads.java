@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * The client's own threads, which end when idle. Never rejects a task: if no thread is available, the task runs on the
  * thread of the caller. The number of threads has no limit, so a task that blocks delays no other task. Thread-safe.
  */
-final class ClientThreads implements Executor {
+public final class ClientThreads implements Executor {
 
     private static final int IDLE_S = 10;
 
@@ -25,7 +25,7 @@ final class ClientThreads implements Executor {
     }
 
     /** Stops idle threads at once, and the other threads when they become idle. */
-    void close() {
+    public void close() {
         threads.shutdown();
     }
 

@@ -1,5 +1,11 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.events;
 
+import io.replicatedlog.client.internal.http.BearerToken;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.http.Transport;
+import io.replicatedlog.client.internal.threads.Serial;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +19,13 @@ import java.util.concurrent.Flow;
  * <p>Not thread-safe: the owner calls all methods in steps of one {@link Serial}, and the listener runs in steps, too.
  * The methods of the {@link Flow.Subscriber} are for the {@link Transport}, which may call them on any thread.
  */
-final class EventConnection implements Connection, Flow.Subscriber<List<ByteBuffer>> {
+public final class EventConnection implements Connection, Flow.Subscriber<List<ByteBuffer>> {
 
     /** The time after which a node without new events sends a comment. */
     private static final long HEARTBEAT_MS = 5_000;
 
     /** Receives the reports of a connection; none after {@link #close}. */
-    interface Listener {
+    public interface Listener {
 
         /**
          * The node sends a stream of events.
@@ -81,7 +87,7 @@ final class EventConnection implements Connection, Flow.Subscriber<List<ByteBuff
     private boolean isClosed;
 
     /** @param steps runs the listener, and the methods of this class */
-    EventConnection(Nodes nodes, int node, Serial steps, Listener listener) {
+    public EventConnection(Nodes nodes, int node, Serial steps, Listener listener) {
         this.nodes = nodes;
         this.node = node;
         this.steps = steps;

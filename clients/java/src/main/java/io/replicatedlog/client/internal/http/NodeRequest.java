@@ -1,12 +1,13 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import java.util.OptionalLong;
+import java.util.regex.Pattern;
 
 /**
  * A request that any node can serve.
  *
  * @param path the path, with its query
- * @param key the {@code Idempotency-Key} of an append; empty for a {@link SharedRequest}, {@code null} for a read
+ * @param key the {@code Idempotency-Key} of an append; empty for a request whose lines have their own keys, {@code null} for a read
  * @param since an offset that was committed before the key was first sent; empty if unknown
  * @param isRepeated true if the log may already have the messages
  * @param expectedEnd the end that the log must have for the append; empty for no condition
@@ -14,7 +15,7 @@ import java.util.OptionalLong;
  * @param type the media type of the body; empty for a read
  * @param body the messages of an append; never modified
  */
-record NodeRequest(
+public record NodeRequest(
         String path,
         String key,
         OptionalLong since,
@@ -24,22 +25,25 @@ record NodeRequest(
         String type,
         byte[] body) {
 
-    static final String LINES = "application/x-ndjson";
+    /** The form of a log's id, which is safe in a header. */
+    public static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9-]{0,64}");
 
-    static NodeRequest read(String path) {
+    public static final String LINES = "application/x-ndjson";
+
+    public static NodeRequest read(String path) {
         return read(path, "");
     }
 
-    static NodeRequest read(String path, String logId) {
+    public static NodeRequest read(String path, String logId) {
         return new NodeRequest(path, null, OptionalLong.empty(), false, OptionalLong.empty(), logId, "", new byte[0]);
     }
 
-    boolean isAppend() {
+    public boolean isAppend() {
         return key != null;
     }
 
     /** Returns the request with a parameter that makes a secondary answer with a redirect instead of forwarding. */
-    NodeRequest withRedirect() {
+    public NodeRequest withRedirect() {
         return new NodeRequest(
                 path + (path.contains("?") ? '&' : '?') + "redirect=true",
                 key,
@@ -52,7 +56,7 @@ record NodeRequest(
     }
 
     /** Returns the request, marked as a repetition: the log may already have the messages. */
-    NodeRequest asRepeated() {
+    public NodeRequest asRepeated() {
         return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body);
     }
 }

@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import static java.util.logging.Level.SEVERE;
 
@@ -12,9 +12,10 @@ import java.util.logging.Logger;
  * Runs steps one after another, on the threads of the callers. If a step is running, its thread also runs the new step,
  * and the caller does not wait. Steps must not throw; after an exception the next step runs normally. Thread-safe.
  */
-final class Serial implements Executor {
+public final class Serial implements Executor {
 
-    private static final Logger LOG = Logger.getLogger(Serial.class.getName());
+    /** Has the name that applications know. */
+    private static final Logger LOG = Logger.getLogger("io.replicatedlog.client.Serial");
 
     private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pending = new AtomicInteger();

@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>Thread-safe: guarded by its own monitor.
  */
-final class CallStage<T> extends Stage<T> {
+public final class CallStage<T> extends Stage<T> {
 
     private final Completions completions;
 
@@ -20,7 +20,7 @@ final class CallStage<T> extends Stage<T> {
     private T value;
     private Throwable failure;
 
-    CallStage(Completions completions) {
+    public CallStage(Completions completions) {
         super(completions.callbacks());
         this.completions = completions;
     }

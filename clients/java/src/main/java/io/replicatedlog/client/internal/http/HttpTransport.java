@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Sends requests over HTTP. Thread-safe. */
-final class HttpTransport implements Transport {
+public final class HttpTransport implements Transport {
 
     private static final String EVENTS = "text/event-stream";
     private static final String LOG_ID = "Log-Id";
@@ -34,14 +34,14 @@ final class HttpTransport implements Transport {
      * @param nodes the URLs of the nodes, without a slash at the end
      * @param token supplies the bearer token for each request; {@code null} for no token
      */
-    HttpTransport(ClosableHttpClient client, List<String> nodes, Supplier<String> token) {
+    public HttpTransport(ClosableHttpClient client, List<String> nodes, Supplier<String> token) {
         this.client = client;
         this.nodes = nodes;
         this.token = token;
     }
 
     /** Ends all connections. Later requests fail. */
-    void close() {
+    public void close() {
         isClosed = true;
         client.close();
     }
@@ -70,7 +70,7 @@ final class HttpTransport implements Transport {
     private static String logId(ResponseInfo info) {
         return info.headers()
                 .firstValue(LOG_ID)
-                .filter(Bookmark.LOG_ID.asMatchPredicate())
+                .filter(NodeRequest.LOG_ID.asMatchPredicate())
                 .orElse("");
     }
 
@@ -166,7 +166,7 @@ final class HttpTransport implements Transport {
 
         private void send(int node, NodeRequest request, String accepted, BodyHandler<Void> body) {
             if (isClosed) {
-                completeExceptionally(new ConnectException(LogClient.CLOSED));
+                completeExceptionally(new ConnectException(CLOSED));
                 return;
             }
             HttpRequest httpRequest;

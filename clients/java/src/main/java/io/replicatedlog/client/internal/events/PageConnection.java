@@ -1,7 +1,13 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.events;
 
-import io.replicatedlog.client.EventParser.Event;
+import io.replicatedlog.client.internal.events.EventParser.Event;
+import io.replicatedlog.client.internal.http.BearerToken;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.threads.Serial;
 import jakarta.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +21,10 @@ import java.util.regex.Pattern;
  *
  * <p>Not thread-safe: the owner calls all methods in steps of one {@link Serial}, and the listener runs in steps, too.
  */
-final class PageConnection implements Connection {
+public final class PageConnection implements Connection {
 
     /** The time for which a node waits for an entry. */
-    static final long WAIT_MS = 5_000;
+    public static final long WAIT_MS = 5_000;
 
     /** The shortest time between two reads that find nothing. A node does not wait for an offset beyond the end of its log. */
     private static final long IDLE_MS = 1_000;
@@ -51,7 +57,7 @@ final class PageConnection implements Connection {
 
     private boolean isClosed;
 
-    PageConnection(Nodes nodes, int node, Serial steps, EventConnection.Listener listener) {
+    public PageConnection(Nodes nodes, int node, Serial steps, EventConnection.Listener listener) {
         this.nodes = nodes;
         this.node = node;
         this.steps = steps;
@@ -127,7 +133,7 @@ final class PageConnection implements Connection {
     }
 
     private void answered(Reply reply) {
-        long trimmedTo = reply.status() == 410 ? ReplyJson.problem(reply).start() : -1;
+        long trimmedTo = reply.status() == 410 ? ProblemDocument.of(reply).start() : -1;
         if (reply.status() != 200 && trimmedTo <= from) {
             listener.refused(reply);
             return;

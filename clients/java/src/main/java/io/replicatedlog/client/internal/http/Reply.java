@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 /**
  * The answer of a node.
@@ -6,13 +6,13 @@ package io.replicatedlog.client;
  * @param retryAfterMs the time that the client should wait before its next request to the node; 0 if not specified
  * @param logId the header {@code Log-Id}; empty if the answer has none
  */
-record Reply(int status, long retryAfterMs, String logId, String body) {
+public record Reply(int status, long retryAfterMs, String logId, String body) {
 
     /**
      * Returns whether the request would fail on any node and at any time. Status 404 is not final: a server answers
      * with 404 while it starts. A redirect is final, because the client follows none.
      */
-    boolean isFinal() {
+    public boolean isFinal() {
         return status >= 300 && status < 500 && status != 404 && status != 408 && status != 429;
     }
 }

@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -7,7 +7,10 @@ import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 
 /** Sends requests to the nodes, which are numbered from 0. Thread-safe; no method blocks. */
-interface Transport {
+public interface Transport {
+
+    /** Why appends and reads fail after the close of the client. */
+    String CLOSED = "The client was closed";
 
     /**
      * Sends a request.

@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
@@ -10,7 +10,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /** The system clock, with a timer thread that ends while no task is scheduled. Thread-safe. */
-final class SystemTime implements Time {
+public final class SystemTime implements Time {
 
     private static final int IDLE_S = 10;
 
@@ -21,7 +21,7 @@ final class SystemTime implements Time {
     private volatile Future<?> tick = CompletableFuture.completedFuture(null);
 
     /** @param executor runs the tasks */
-    SystemTime(Executor executor) {
+    public SystemTime(Executor executor) {
         this.executor = executor;
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(IDLE_S, TimeUnit.SECONDS);
@@ -29,7 +29,7 @@ final class SystemTime implements Time {
     }
 
     /** Discards all scheduled tasks, and stops the timer. */
-    void close() {
+    public void close() {
         timer.shutdownNow();
     }
 

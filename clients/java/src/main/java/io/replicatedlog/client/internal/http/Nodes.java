@@ -1,5 +1,6 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
+import io.replicatedlog.client.internal.threads.Time;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -11,13 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param hasToken true if requests carry a token, which the application can renew
  * @param answerTimeoutMs how long a node may be silent before the client sends the request to another node
  */
-record Nodes(List<String> names, Transport transport, Route route, Time time, boolean hasToken, long answerTimeoutMs) {
+public record Nodes(
+        List<String> names, Transport transport, Route route, Time time, boolean hasToken, long answerTimeoutMs) {
 
     /**
      * Sends a request, and cancels it once nothing has moved for a time. A large request or answer may take longer, as long as its parts
      * keep moving.
      */
-    CompletableFuture<Reply> send(int node, NodeRequest request, long silenceMs) {
+    public CompletableFuture<Reply> send(int node, NodeRequest request, long silenceMs) {
         AtomicLong movedMs = new AtomicLong(time.nowMs());
         CompletableFuture<Reply> sent = transport.send(node, request, () -> movedMs.set(time.nowMs()));
         cancelIfSilent(sent, movedMs, silenceMs);

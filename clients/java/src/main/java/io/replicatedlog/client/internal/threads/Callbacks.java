@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import static java.util.logging.Level.WARNING;
 
@@ -14,9 +14,10 @@ import java.util.logging.Logger;
  *
  * <p>Thread-safe: guarded by its own monitor, which is free while a task runs.
  */
-final class Callbacks implements Executor {
+public final class Callbacks implements Executor {
 
-    private static final Logger LOG = Logger.getLogger(Callbacks.class.getName());
+    /** Has the name that applications know. */
+    private static final Logger LOG = Logger.getLogger("io.replicatedlog.client.Callbacks");
 
     /** The number of tasks after which the thread is returned to the application, which has other work for it. */
     private static final int MAX_TASKS_IN_A_ROW = 1_000;
@@ -34,7 +35,7 @@ final class Callbacks implements Executor {
     private boolean isRejectionLogged;
 
     /** @param own runs the tasks if the application's executor rejects them */
-    Callbacks(Executor application, Executor own) {
+    public Callbacks(Executor application, Executor own) {
         this.application = application;
         this.own = own;
     }
@@ -53,7 +54,7 @@ final class Callbacks implements Executor {
     }
 
     /** Runs a task after all waiting tasks. */
-    void enqueue(Runnable task) {
+    public void enqueue(Runnable task) {
         add(task);
         start();
     }
@@ -64,7 +65,7 @@ final class Callbacks implements Executor {
     }
 
     /** Lets the executor run the waiting tasks, if there are any. */
-    void start() {
+    public void start() {
         synchronized (this) {
             if (isRunning || tasks.isEmpty()) {
                 return;
@@ -75,7 +76,7 @@ final class Callbacks implements Executor {
     }
 
     /** Returns the number of tasks that have not started. */
-    synchronized int waiting() {
+    public synchronized int waiting() {
         return tasks.size();
     }
 

@@ -1,7 +1,7 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 /** A clock and a timer. Tests pass in a virtual one. Thread-safe. */
-interface Time {
+public interface Time {
 
     /**
      * Returns the milliseconds on a clock that never goes back. Only differences between two readings have a meaning.

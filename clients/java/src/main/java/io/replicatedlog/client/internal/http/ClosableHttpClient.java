@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import static java.util.logging.Level.FINE;
 
@@ -12,11 +12,12 @@ import java.util.logging.Logger;
  *
  * @param threads the group of the thread that has built the client
  */
-record ClosableHttpClient(HttpClient http, ThreadGroup threads) {
+public record ClosableHttpClient(HttpClient http, ThreadGroup threads) {
 
-    private static final Logger LOG = Logger.getLogger(LogClient.class.getName());
+    /** Has the name that applications know. */
+    private static final Logger LOG = Logger.getLogger("io.replicatedlog.client.LogClient");
 
-    static ClosableHttpClient build(HttpClient.Builder builder) {
+    public static ClosableHttpClient build(HttpClient.Builder builder) {
         return new ClosableHttpClient(builder.build(), Thread.currentThread().getThreadGroup());
     }
 

@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,7 +7,7 @@ import java.util.Arrays;
 /**
  * Encodes messages as JSON strings in UTF-8, without quotes. Reads each byte of most messages once, and copies it once.
  */
-final class MessageJson {
+public final class MessageJson {
 
     private static final byte[] HEX = "0123456789abcdef".getBytes(UTF_8);
 
@@ -36,7 +36,7 @@ final class MessageJson {
      * @param maxBytes the maximum size of the message in UTF-8
      * @throws IllegalArgumentException if the message is too large, or contains an unpaired surrogate
      */
-    static byte[] of(String message, int maxBytes) {
+    public static byte[] of(String message, int maxBytes) {
         byte[] utf8 = message.getBytes(UTF_8);
         if (utf8.length > maxBytes) {
             throw new IllegalArgumentException(

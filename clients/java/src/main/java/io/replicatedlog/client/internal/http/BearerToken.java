@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** The token of one request. No message of this class, and no cause, contains any text of the token's supplier. Immutable. */
-final class BearerToken {
+public final class BearerToken {
 
     /** White space and byte-order marks at either end, as in a token that was read from a file. */
     private static final Pattern PADDING = Pattern.compile("\\A[\\s\\uFEFF]+|[\\s\\uFEFF]+\\z");
@@ -18,7 +18,7 @@ final class BearerToken {
     private final String value;
 
     /** The supplier has given no usable token, so the request was not sent. */
-    static final class UnusableException extends ConnectException {
+    public static final class UnusableException extends ConnectException {
         private static final long serialVersionUID = 1L;
 
         private UnusableException(String message) {
@@ -36,7 +36,7 @@ final class BearerToken {
     }
 
     /** @param supplier {@code null} for no token; may also return {@code null} or an empty text for none */
-    static BearerToken from(Supplier<String> supplier) throws UnusableException {
+    public static BearerToken from(Supplier<String> supplier) throws UnusableException {
         String supplied;
         try {
             supplied = supplier == null ? null : supplier.get();

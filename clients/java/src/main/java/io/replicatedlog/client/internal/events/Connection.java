@@ -1,7 +1,9 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.events;
+
+import io.replicatedlog.client.internal.http.NodeRequest;
 
 /** The source of the events of a subscription. Reports to an {@link EventConnection.Listener}, and has the same rule for threads. */
-interface Connection {
+public interface Connection {
 
     /** Returns the node that was asked last. */
     int node();

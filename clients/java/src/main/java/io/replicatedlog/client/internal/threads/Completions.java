@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.threads;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
  *
  * <p>Thread-safe: guarded by its own monitor, which is free while a stage completes.
  */
-final class Completions {
+public final class Completions {
 
     /** The longest time for which an action of the application delays the next stages. */
     private static final long MAX_DELAY_MS = 50;
@@ -28,13 +28,13 @@ final class Completions {
     private boolean hasActions;
 
     /** @param own the threads of the client */
-    Completions(Callbacks callbacks, Executor own, Time time) {
+    public Completions(Callbacks callbacks, Executor own, Time time) {
         this.callbacks = callbacks;
         this.own = own;
         this.time = time;
     }
 
-    Callbacks callbacks() {
+    public Callbacks callbacks() {
         return callbacks;
     }
 
@@ -43,7 +43,7 @@ final class Completions {
      *
      * @param failure {@code null} for a value
      */
-    synchronized <T> void decide(CallStage<T> stage, T value, Throwable failure) {
+    public synchronized <T> void decide(CallStage<T> stage, T value, Throwable failure) {
         if (stage.decide(value, failure)) {
             decided.add(stage);
             hasActions |= stage.getNumberOfDependents() > (stage.isAwaited() ? 1 : 0);
@@ -55,7 +55,7 @@ final class Completions {
      *
      * @param afterwards runs at least once, when the stages are complete
      */
-    void publish(Runnable afterwards) {
+    public void publish(Runnable afterwards) {
         boolean mayBlock;
         synchronized (this) {
             mayBlock = hasActions;

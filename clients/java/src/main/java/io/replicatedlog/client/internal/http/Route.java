@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>Thread-safe: guarded by its own monitor.
  */
-final class Route {
+public final class Route {
 
     private static final int FIRST_BOUND_MS = 50;
     private static final int LAST_BOUND_MS = 2_000;
@@ -47,9 +47,9 @@ final class Route {
      * @param waitMs the time to wait before the request
      * @param mayForward true if the node may forward an append to the primary, which costs the cluster twice the work
      */
-    record Next(int node, long waitMs, boolean mayForward) {}
+    public record Next(int node, long waitMs, boolean mayForward) {}
 
-    Route(int nodes, RandomGenerator random) {
+    public Route(int nodes, RandomGenerator random) {
         this.random = random;
         this.notBeforeMs = new long[nodes];
         this.failures = new int[nodes];
@@ -57,13 +57,13 @@ final class Route {
         Arrays.fill(notBeforeMs, Long.MIN_VALUE);
     }
 
-    synchronized Next next(long nowMs) {
+    public synchronized Next next(long nowMs) {
         long waitMs = notBeforeMs[node] <= nowMs ? 0 : notBeforeMs[node] - nowMs;
         return new Next(node, waitMs, nowMs < forwardingUntilMs);
     }
 
     /** Records a success: the same node receives the next request. */
-    synchronized void succeeded(int by) {
+    public synchronized void succeeded(int by) {
         node = by;
         redirects = 0;
         Arrays.fill(notBeforeMs, Long.MIN_VALUE);
@@ -76,7 +76,7 @@ final class Route {
      * @param retryAfterMs the wait that the node has requested; 0 for none
      * @param tookMs the time that the client had waited for the node
      */
-    synchronized void failed(int by, long nowMs, long retryAfterMs, long tookMs) {
+    public synchronized void failed(int by, long nowMs, long retryAfterMs, long tookMs) {
         forwardingUntilMs = Long.MIN_VALUE;
         backOff(by, nowMs, Math.max(Math.min(retryAfterMs, MAX_RETRY_AFTER_MS), failures.length == 1 ? 0 : tookMs));
     }
@@ -86,7 +86,7 @@ final class Route {
      * the primary directly: the client does not know the primary's URL, or the network blocks the connection. From then
      * on nodes may forward appends.
      */
-    synchronized void redirected(int by, long nowMs) {
+    public synchronized void redirected(int by, long nowMs) {
         backOff(by, nowMs, 0);
         if (++redirects >= failures.length) {
             redirects = 0;

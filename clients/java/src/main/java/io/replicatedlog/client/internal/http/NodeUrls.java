@@ -1,4 +1,4 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * Checks the URLs of the nodes, and removes user names and passwords, which the client never sends. No exception quotes a URL: any part
  * of an invalid URL may be a password.
  */
-final class NodeUrls {
+public final class NodeUrls {
 
     private static final String EXPECTED = "expected one or more, such as http://localhost:8080";
 
@@ -19,7 +19,7 @@ final class NodeUrls {
      * @return the URLs without a slash at the end; safe for log lines and exceptions
      * @throws IllegalArgumentException if there is no URL, or an invalid one
      */
-    static List<String> parse(String... urls) {
+    public static List<String> parse(String... urls) {
         if (urls.length == 0) {
             throw new IllegalArgumentException("No URLs of nodes: " + EXPECTED);
         }

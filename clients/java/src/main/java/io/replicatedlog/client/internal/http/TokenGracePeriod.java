@@ -1,11 +1,11 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.http;
 
 /**
  * Decides whether a refused token is a final answer. An application may renew its token shortly after the old one has
  * expired. Therefore status 401 is not final for a grace period, in which the client repeats the request with the
  * current token. Not thread-safe.
  */
-final class TokenGracePeriod {
+public final class TokenGracePeriod {
 
     private static final int UNAUTHORIZED = 401;
 
@@ -17,12 +17,12 @@ final class TokenGracePeriod {
     private long refusedSinceMs = -1;
 
     /** @param hasToken true if requests carry a token */
-    TokenGracePeriod(boolean hasToken) {
+    public TokenGracePeriod(boolean hasToken) {
         this.hasToken = hasToken;
     }
 
     /** Returns whether the client must not repeat the request after this answer. */
-    boolean isFinal(Reply reply, long nowMs) {
+    public boolean isFinal(Reply reply, long nowMs) {
         if (reply.status() != UNAUTHORIZED || !hasToken) {
             return reply.isFinal();
         }
@@ -31,7 +31,7 @@ final class TokenGracePeriod {
     }
 
     /** Ends the grace period, because a node has accepted the token. */
-    void accepted() {
+    public void accepted() {
         refusedSinceMs = -1;
     }
 }
