@@ -1,6 +1,13 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.MessageJson;
+import io.replicatedlog.client.internal.threads.CallStage;
+import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.Stage;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -261,7 +268,7 @@ final class Appender {
         MessageBatch first = batches.get(0);
         SharedRequest shared = batches.size() == 1 ? null : new SharedRequest(batches, waitMs);
         Call call = shared == null
-                ? new Call(nodes, first.toRequest(waitMs), first.deadlineMs())
+                ? new Call(nodes, first, waitMs, first.deadlineMs())
                 : new Call(nodes, shared, first.deadlineMs());
         pending = new Pending(batches, shared, call, nowMs);
         return Optional.of(pending);
@@ -275,7 +282,7 @@ final class Appender {
             reply = CompletableFuture.failedFuture(e);
         }
         reply.thenApply(answer -> request.shared() == null
-                        ? List.of(new AppendOutcome(ReplyJson.appended(ReplyJson.object(answer.body())), null))
+                        ? List.of(new AppendOutcome(ReplyJson.appended(JsonText.object(answer.body())), null))
                         : request.shared().outcomes())
                 .whenComplete((outcomes, failure) -> proceed(() -> finish(
                         request,

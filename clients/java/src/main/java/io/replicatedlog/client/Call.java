@@ -1,6 +1,12 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.http.Route;
+import io.replicatedlog.client.internal.http.TokenGracePeriod;
 import java.net.ConnectException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.Optional;
@@ -8,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 
 /**
  * One request with its retries: sent to one node after another until an answer is final or the time-out expires. All
@@ -26,8 +33,11 @@ final class Call {
 
     private final Nodes nodes;
 
-    /** {@code null} for a shared request. */
-    private final NodeRequest request;
+    /** Creates {@link #request}; {@code null} for a shared request. */
+    private final Supplier<NodeRequest> source;
+
+    /** The same for all attempts; {@code null} before {@link #send()}, and for a shared request. */
+    private volatile NodeRequest request;
 
     /** {@code null} for any other request. */
     private final SharedRequest shared;
@@ -61,22 +71,38 @@ final class Call {
      */
     private String lastAnswer;
 
-    /** @param deadlineMs the end of the time-out, on the clock of the nodes' {@link Time} */
+    /** @param deadlineMs the end of the time-out, on the clock of the nodes */
     Call(Nodes nodes, NodeRequest request, long deadlineMs) {
-        this(nodes, request, null, deadlineMs);
+        this(nodes, () -> request, null, request.isAppend(), request.since(), deadlineMs);
+    }
+
+    /**
+     * Creates the call for one sealed batch. Only {@link #send()} builds the body, which may have megabytes. So the copy needs no
+     * lock, and a lack of memory fails the batch like any other failure to send it.
+     *
+     * @param waitMs how long a node may wait for enough acknowledgements
+     */
+    Call(Nodes nodes, MessageBatch batch, long waitMs, long deadlineMs) {
+        this(nodes, () -> batch.toRequest(waitMs), null, true, batch.since(), deadlineMs);
     }
 
     /** Creates a call that ends once the first line has an outcome. */
     Call(Nodes nodes, SharedRequest shared, long deadlineMs) {
-        this(nodes, null, shared, deadlineMs);
+        this(nodes, null, shared, true, OptionalLong.empty(), deadlineMs);
     }
 
-    private Call(Nodes nodes, NodeRequest request, SharedRequest shared, long deadlineMs) {
+    private Call(
+            Nodes nodes,
+            Supplier<NodeRequest> source,
+            SharedRequest shared,
+            boolean isAppend,
+            OptionalLong since,
+            long deadlineMs) {
         this.nodes = nodes;
-        this.request = request;
+        this.source = source;
         this.shared = shared;
-        this.isAppend = shared != null || request.isAppend();
-        this.since = shared != null ? OptionalLong.empty() : request.since();
+        this.isAppend = isAppend;
+        this.since = since;
         this.startedMs = nodes.time().nowMs();
         this.deadlineMs = deadlineMs;
         this.token = new TokenGracePeriod(nodes.hasToken());
@@ -84,6 +110,7 @@ final class Call {
 
     /** @return an answer with status 200; completes exceptionally with a {@link LogException} */
     CompletableFuture<Reply> send() {
+        request = shared == null ? source.get() : null;
         Runnable cancelTimeout =
                 nodes.time().after(Math.max(0, deadlineMs - startedMs), () -> abort(Reason.NODES, "Timed out"));
         result.whenComplete((reply, failure) -> cancelTimeout.run());
@@ -152,7 +179,7 @@ final class Call {
             mayBeStored = isAppend;
         }
         NodeRequest variant = variant(next.mayForward(), mayHaveBeenStored);
-        int doublings = variant.length() < LARGE_BYTES ? 0 : Math.min(silences, MAX_DOUBLINGS);
+        int doublings = variant.body().length < LARGE_BYTES ? 0 : Math.min(silences, MAX_DOUBLINGS);
         CompletableFuture<Reply> sent = nodes.send(next.node(), variant, nodes.answerTimeoutMs() << doublings);
         attempt = sent;
         if (result.isDone()) {
@@ -207,9 +234,9 @@ final class Call {
             nodes.route().redirected(node, nowMs);
             retry(node, true, "not the primary", mayHaveBeenStored);
         } else if (reply.status() == 404 && shared != null) {
-            refuse(ReplyJson.problem(reply), mayHaveBeenStored);
+            refuse(ProblemDocument.of(reply), mayHaveBeenStored);
         } else {
-            ProblemDocument problem = ReplyJson.problem(reply);
+            ProblemDocument problem = ProblemDocument.of(reply);
             boolean isUnknown = mayHaveBeenStored || !problem.isNothingAppended();
             if (token.isFinal(reply, nowMs)) {
                 refuse(problem, isUnknown);
@@ -244,7 +271,7 @@ final class Call {
             retry(node, true, "stored, but not on enough nodes yet: " + reply.body(), isUnknown);
         } else {
             nodes.route().failed(node, nodes.time().nowMs(), reply.retryAfterMs(), tookMs);
-            retry(node, true, ReplyJson.problem(reply).toString(), isUnknown);
+            retry(node, true, ProblemDocument.of(reply).toString(), isUnknown);
         }
     }
 

@@ -1,6 +1,18 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.consumer.ConsumerInstances;
+import io.replicatedlog.client.internal.http.ClosableHttpClient;
+import io.replicatedlog.client.internal.http.HttpTransport;
+import io.replicatedlog.client.internal.http.NodeUrls;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.Route;
+import io.replicatedlog.client.internal.http.Transport;
+import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.threads.Callbacks;
+import io.replicatedlog.client.internal.threads.ClientThreads;
+import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.SystemTime;
+import io.replicatedlog.client.internal.threads.Time;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
@@ -139,7 +151,7 @@ public final class LogClientBuilder {
      * @throws IllegalStateException if no provider of JSON Processing is found
      */
     public LogClient build() {
-        ReplyJson.requireProvider();
+        JsonText.requireProvider();
         ClientThreads own = new ClientThreads();
         HttpClient.Builder http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)

@@ -1,5 +1,9 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.json.JsonText;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -30,7 +34,7 @@ final class SharedRequest {
     private final long waitMs;
     private final List<AppendOutcome> outcomes = new ArrayList<>();
 
-    /** @param waitMs as for {@link MessageBatch#toRequest} */
+    /** @param waitMs how long a node may wait for enough acknowledgements of a line */
     SharedRequest(List<MessageBatch> lines, long waitMs) {
         this.lines = lines;
         this.waitMs = waitMs;
@@ -44,10 +48,10 @@ final class SharedRequest {
             if (isRepeated) {
                 line.markMayBeStored();
             }
-            line.writeLine(body, waitMs);
+            body.writeBytes(line.toLine(waitMs));
         }
         OptionalLong none = OptionalLong.empty();
-        return new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray(), body.size());
+        return new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray());
     }
 
     /**
@@ -63,7 +67,7 @@ final class SharedRequest {
         }
         Optional<Reply> first = Optional.empty();
         for (int i = 0; i < lines.size(); i++) {
-            JsonObject answer = ReplyJson.object(answers.get(i));
+            JsonObject answer = JsonText.object(answers.get(i));
             int status = answer.getInt("status", answer.getBoolean("satisfied", true) ? 200 : 202);
             Reply line = new Reply(status, reply.retryAfterMs(), reply.logId(), answers.get(i));
             if (status != SKIPPED && !answer.getString("appended", "").equals("no")) {
@@ -72,7 +76,7 @@ final class SharedRequest {
             if (outcomes.size() == i && status == 200) {
                 outcomes.add(new AppendOutcome(ReplyJson.appended(answer), null));
             } else if (outcomes.size() == i && status != SKIPPED && line.isFinal()) {
-                outcomes.add(new AppendOutcome(null, RefusedException.of(ReplyJson.problem(line))));
+                outcomes.add(new AppendOutcome(null, RefusedException.of(ProblemDocument.of(line))));
             } else if (i == 0) {
                 first = Optional.of(line);
             }

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.Headers;
+import io.replicatedlog.client.internal.http.ClosableHttpClient;
+import io.replicatedlog.client.internal.http.HttpTransport;
+import io.replicatedlog.client.internal.http.NodeRequest;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -172,10 +175,7 @@ class LogClientAppendTest {
         OptionalLong none = OptionalLong.empty();
 
         transport
-                .send(
-                        0,
-                        new NodeRequest("/upload", "k", none, false, none, "", "a/b", body, body.length),
-                        parts::incrementAndGet)
+                .send(0, new NodeRequest("/upload", "k", none, false, none, "", "a/b", body), parts::incrementAndGet)
                 .join();
         transport.close();
 

@@ -1,6 +1,13 @@
-package io.replicatedlog.client;
+package io.replicatedlog.client.internal.events;
 
-import io.replicatedlog.client.EventParser.Event;
+import io.replicatedlog.client.internal.events.EventParser.Event;
+import io.replicatedlog.client.internal.http.BearerToken;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.http.Reply;
+import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.threads.Serial;
 import jakarta.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +21,10 @@ import java.util.regex.Pattern;
  *
  * <p>Not thread-safe: the owner calls all methods in steps of one {@link Serial}, and the listener runs in steps, too.
  */
-final class PageConnection implements Connection {
+public final class PageConnection implements Connection {
 
     /** The time for which a node waits for an entry. */
-    static final long WAIT_MS = 5_000;
+    public static final long WAIT_MS = 5_000;
 
     /** The shortest time between two reads that find nothing. A node does not wait for an offset beyond the end of its log. */
     private static final long IDLE_MS = 1_000;
@@ -50,7 +57,7 @@ final class PageConnection implements Connection {
 
     private boolean isClosed;
 
-    PageConnection(Nodes nodes, int node, Serial steps, EventConnection.Listener listener) {
+    public PageConnection(Nodes nodes, int node, Serial steps, EventConnection.Listener listener) {
         this.nodes = nodes;
         this.node = node;
         this.steps = steps;
@@ -126,7 +133,7 @@ final class PageConnection implements Connection {
     }
 
     private void answered(Reply reply) {
-        long trimmedTo = reply.status() == 410 ? ReplyJson.problem(reply).start() : -1;
+        long trimmedTo = reply.status() == 410 ? ProblemDocument.of(reply).start() : -1;
         if (reply.status() != 200 && trimmedTo <= from) {
             listener.refused(reply);
             return;
@@ -161,8 +168,8 @@ final class PageConnection implements Connection {
 
     /** @return false if the page may not continue the entries that this connection has passed on */
     private boolean convert(Reply reply, List<Event> events) {
-        JsonObject page = ReplyJson.object(reply.body());
-        long committed = ReplyJson.number(page, "committed");
+        JsonObject page = JsonText.object(reply.body());
+        long committed = JsonText.number(page, "committed");
         if (isOpen() && !logId.isEmpty() && !reply.logId().isEmpty() && !logId.equals(reply.logId())) {
             if (committed < from) {
                 events.add(new Event("cut", "{\"end\":" + committed + "}"));
@@ -172,16 +179,16 @@ final class PageConnection implements Connection {
         List<JsonObject> entries = page.getJsonArray("entries").getValuesAs(JsonObject.class);
         if (!entries.isEmpty()) {
             // Two entries of one epoch come from one primary, so the second one continues the first.
-            if (uncertainEpoch >= 0 && uncertainEpoch != ReplyJson.number(entries.get(0), "epoch")) {
+            if (uncertainEpoch >= 0 && uncertainEpoch != JsonText.number(entries.get(0), "epoch")) {
                 return false;
             }
             JsonObject last = entries.get(entries.size() - 1);
-            boolean isCertain = ReplyJson.number(last, "offset") < committed
+            boolean isCertain = JsonText.number(last, "offset") < committed
                     && !reply.logId().isEmpty();
-            uncertainEpoch = isCertain ? -1 : ReplyJson.number(last, "epoch");
+            uncertainEpoch = isCertain ? -1 : JsonText.number(last, "epoch");
         }
         entries.forEach(entry -> events.add(new Event("entry", entry.toString())));
-        from = Math.max(from, ReplyJson.number(page, "next"));
+        from = Math.max(from, JsonText.number(page, "next"));
         events.add(new Event(EventParser.ID, Long.toString(from - 1)));
         events.add(new Event("position", "{\"next\":" + from + "}"));
         return true;
