@@ -35,20 +35,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class MonitorsTest {
 
-    /** Classes that still lock another one's monitor. Add no name. */
-    private static final Set<String> EXEMPT =
-            Set.of("Erasure", "FailureRecovery", "LogWriter", "PrimaryView", "SegmentedLog");
-
     @Test
     void shouldLockNoMonitorOfAnotherClass() throws IOException {
         List<Path> sources = sources();
         Set<String> classes = sources.stream().map(MonitorsTest::className).collect(toSet());
-        List<Path> checked = sources.stream()
-                .filter(source -> !EXEMPT.contains(className(source)))
-                .toList();
 
         assertThat(classes).contains("PrimaryLog", "LogClient");
-        assertThat(foreignMonitors(checked, classes)).isEmpty();
+        assertThat(foreignMonitors(sources, classes)).isEmpty();
     }
 
     @ParameterizedTest

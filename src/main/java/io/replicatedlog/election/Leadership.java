@@ -260,13 +260,10 @@ public final class Leadership implements Replica.Listener {
     private void probePrimary() {
         Optional<URI> url = parts.identity().load().primary();
         Optional<Epoch> suspected = url.isPresent() ? rules.startProbe() : Optional.empty();
-        suspected.ifPresent(currentEpoch -> {
-            Peer primary = parts.peers().apply(new Member(url.get()));
-            environment
-                    .executor()
-                    .execute(() -> Failure.staged(() -> primary.requestPreVote(membership.introduction()))
-                            .whenComplete((position, failure) -> probeEnded(currentEpoch, failure)));
-        });
+        suspected.ifPresent(currentEpoch -> environment
+                .executor()
+                .execute(() -> Failure.staged(() -> parts.peers().apply(new Member(url.get())).requestPreVote(membership.introduction()))
+                        .whenComplete((position, failure) -> probeEnded(currentEpoch, failure))));
     }
 
     private void probeEnded(Epoch probed, Throwable failure) {
