@@ -1,6 +1,6 @@
-import io.replicatedlog.log.DirectoryDisk;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -213,6 +213,22 @@ class ArchitectureTest {
                     .toArray(String[]::new));
 
     @ArchTest
+    static final ArchRule RECORDS_NEED_NO_FILES = noClasses()
+            .that()
+            .resideInAPackage(ROOT + "log")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(ROOT + "log.disk", ROOT + "log.segments");
+
+    @ArchTest
+    static final ArchRule A_DISK_NEEDS_NO_SEGMENTS = noClasses()
+            .that()
+            .resideInAPackage(ROOT + "log.disk")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(ROOT + "log.segments");
+
+    @ArchTest
     static final ArchRule LOG_IS_PLAIN_JAVA = classes()
             .that()
             .resideInAPackage(ROOT + "log..")

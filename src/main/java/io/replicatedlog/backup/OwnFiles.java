@@ -1,7 +1,7 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.log.Disk;
-import io.replicatedlog.log.DiskFile;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.disk.DiskFile;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

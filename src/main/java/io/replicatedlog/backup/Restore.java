@@ -1,11 +1,11 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
-import io.replicatedlog.log.DirectoryDisk;
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityFile;
 import java.io.IOException;

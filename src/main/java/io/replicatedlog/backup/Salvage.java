@@ -2,10 +2,10 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.CorruptRecordException;
-import io.replicatedlog.log.DirectoryScan;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.segments.DirectoryScan;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -4,10 +4,10 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
-import io.replicatedlog.log.DirectoryDisk;
-import io.replicatedlog.log.Disk;
-import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;

@@ -2,9 +2,9 @@ package io.replicatedlog.storage;
 
 import static java.util.stream.Collectors.joining;
 
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Vote;

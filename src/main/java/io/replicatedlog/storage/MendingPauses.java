@@ -1,8 +1,8 @@
 package io.replicatedlog.storage;
 
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.RepairSource;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.log.segments.RepairSource;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.RetryPause;
 import java.io.IOException;

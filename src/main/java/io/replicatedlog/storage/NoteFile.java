@@ -2,7 +2,7 @@ package io.replicatedlog.storage;
 
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.log.Disk;
+import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.logging.Logger;

@@ -1,7 +1,7 @@
 package io.replicatedlog.storage;
 
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalInt;

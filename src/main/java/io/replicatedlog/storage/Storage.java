@@ -2,13 +2,13 @@ package io.replicatedlog.storage;
 
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.RepairSource;
-import io.replicatedlog.log.SegmentedLog;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.segments.RepairSource;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.Clock;

@@ -1,7 +1,7 @@
 package io.replicatedlog.storage;
 
-import io.replicatedlog.log.Disk;
-import io.replicatedlog.log.DiskFile;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.disk.DiskFile;
 import io.replicatedlog.runtime.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

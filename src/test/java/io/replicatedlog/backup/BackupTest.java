@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.backup.BackupFile.Content;
-import io.replicatedlog.log.DirectoryDisk;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityFile;

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
-import io.replicatedlog.log.DirectoryDisk;
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

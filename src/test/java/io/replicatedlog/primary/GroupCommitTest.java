@@ -4,8 +4,8 @@ import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.log.SegmentedLog;
-import io.replicatedlog.log.SimulatedDisk;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.log.SegmentedLog;
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;

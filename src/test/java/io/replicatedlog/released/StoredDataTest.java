@@ -3,10 +3,10 @@ package io.replicatedlog.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.backup.Restore;
-import io.replicatedlog.log.DirectoryDisk;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;

@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.SegmentedLog;
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.UnaskedPeer;
 import io.replicatedlog.runtime.Liveness;

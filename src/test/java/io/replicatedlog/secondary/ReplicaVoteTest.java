@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Holdings;
 import io.replicatedlog.protocol.LogPosition;

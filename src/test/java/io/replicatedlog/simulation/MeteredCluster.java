@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.log.ReplicatedLogException;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.metrics.SampleSurvey;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;

@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Seeds;
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Members;

@@ -3,8 +3,8 @@ package io.replicatedlog.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;

@@ -16,9 +16,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.log.SegmentedLog;
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.Liveness;

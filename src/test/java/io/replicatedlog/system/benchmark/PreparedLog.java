@@ -1,10 +1,10 @@
 package io.replicatedlog.system.benchmark;
 
-import io.replicatedlog.log.DirectoryDisk;
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.storage.IdentityFile;

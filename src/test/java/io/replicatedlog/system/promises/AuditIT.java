@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.replicatedlog.log.DirectoryDisk;
-import io.replicatedlog.log.Disk;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.IdentityFile;
 import io.replicatedlog.system.fixture.Command;

@@ -1,8 +1,8 @@
 package io.replicatedlog.system.security;
 
 import io.replicatedlog.lifecycle.StartChecks;
-import io.replicatedlog.log.DirectoryDisk;
 import io.replicatedlog.log.ReplicatedLogException;
+import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfigReader;
 import io.replicatedlog.runtime.Settings;

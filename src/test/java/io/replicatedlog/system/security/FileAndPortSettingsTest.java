@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.jwk.JWK;
-import io.replicatedlog.log.DirectoryDisk;
+import io.replicatedlog.log.disk.DirectoryDisk;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;

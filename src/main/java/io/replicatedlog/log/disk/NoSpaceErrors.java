@@ -1,0 +1,63 @@
+package io.replicatedlog.log.disk;
+
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Distinguishes a full disk from other failures. Java only offers the operating system's message, which is in the
+ * language of the user who started the process; a write to {@code /dev/full} returns that message.
+ */
+final class NoSpaceErrors {
+
+    private static final Path ALWAYS_FULL = Path.of("/dev/full");
+
+    /** Less than the smallest allocation of any file system. */
+    private static final long NO_BYTES = 512;
+
+    /**
+     * Determined at startup, because later the process may have no free file handle. Empty if the device does not
+     * exist.
+     */
+    private static final String TEXT = textOf(ALWAYS_FULL);
+
+    private NoSpaceErrors() {}
+
+    /**
+     * Returns whether this is the system's message for a full disk.
+     *
+     * @param path of the file that could not be written
+     */
+    static boolean isNoSpace(Path path, String text) {
+        return text.equals(TEXT)
+                || text.startsWith("No space left")
+                || text.startsWith("Disk quota exceeded")
+                || TEXT.isEmpty() && isFull(path);
+    }
+
+    /** The message of a failed write to this device. */
+    static String textOf(Path device) {
+        if (!Files.isWritable(device)) {
+            return "";
+        }
+        try (FileChannel full = FileChannel.open(device, WRITE)) {
+            full.write(ByteBuffer.allocate(1));
+            return "";
+        } catch (IOException e) {
+            return e.getMessage() == null ? "" : e.getMessage();
+        }
+    }
+
+    private static boolean isFull(Path path) {
+        try {
+            Path directory = path.toAbsolutePath().getParent();
+            return directory != null && Files.getFileStore(directory).getUsableSpace() < NO_BYTES;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
