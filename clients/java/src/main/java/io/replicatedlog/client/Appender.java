@@ -3,7 +3,7 @@ package io.replicatedlog.client;
 import io.replicatedlog.client.UnavailableException.Reason;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.Reply;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.json.MessageJson;
 import io.replicatedlog.client.internal.threads.CallStage;
 import io.replicatedlog.client.internal.threads.Completions;
@@ -282,7 +282,7 @@ final class Appender {
             reply = CompletableFuture.failedFuture(e);
         }
         reply.thenApply(answer -> request.shared() == null
-                        ? List.of(new AppendOutcome(ReplyJson.appended(JsonText.object(answer.body())), null))
+                        ? List.of(new AppendOutcome(ReplyJson.appended(ClientJson.object(answer.body())), null))
                         : request.shared().outcomes())
                 .whenComplete((outcomes, failure) -> proceed(() -> finish(
                         request,

@@ -1,6 +1,6 @@
 package io.replicatedlog.client;
 
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonStructure;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ public sealed interface FeedEvent {
 
         /** Parses the message. Empty unless it is one JSON object or array. */
         public Optional<JsonStructure> data() {
-            return JsonText.structure(message);
+            return ClientJson.structure(message);
         }
     }
 

@@ -2,7 +2,7 @@ package io.replicatedlog.client;
 
 import io.replicatedlog.client.internal.events.EventParser;
 import io.replicatedlog.client.internal.http.NodeRequest;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import java.util.List;
 
 /**
@@ -46,7 +46,7 @@ final class FeedEvents implements Events<FeedEvent> {
     @Override
     public List<FeedEvent> receive(EventParser.Event event) {
         return switch (event.name()) {
-            case "entry" -> ifNew(ReplyJson.feedEntry(JsonText.object(event.data()), logId));
+            case "entry" -> ifNew(ReplyJson.feedEntry(ClientJson.object(event.data()), logId));
             case "trimmed" -> ifNew(new FeedEvent.Trimmed(bookmark(event, "start")));
             case "position" -> ifNew(new FeedEvent.Progress(bookmark(event, "next")));
             case "cut" -> throw new LogReplacedException("The log was replaced; read it again from its start");
@@ -55,7 +55,7 @@ final class FeedEvents implements Events<FeedEvent> {
     }
 
     private Bookmark bookmark(EventParser.Event event, String member) {
-        return new Bookmark(logId, JsonText.number(event.data(), member));
+        return new Bookmark(logId, ClientJson.number(event.data(), member));
     }
 
     private List<FeedEvent> ifNew(FeedEvent event) {

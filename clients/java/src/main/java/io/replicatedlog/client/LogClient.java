@@ -7,7 +7,7 @@ import io.replicatedlog.client.consumer.ConsumerInstances;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
 import java.net.URLEncoder;
 import java.util.List;
@@ -414,7 +414,7 @@ public class LogClient implements AutoCloseable {
      * }</pre>
      */
     public CompletionStage<JsonObject> cluster() {
-        return reader.get("/api/v1/cluster", reply -> JsonText.object(reply.body()));
+        return reader.get("/api/v1/cluster", reply -> ClientJson.object(reply.body()));
     }
 
     /**

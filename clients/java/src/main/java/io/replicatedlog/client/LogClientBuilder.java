@@ -7,7 +7,7 @@ import io.replicatedlog.client.internal.http.NodeUrls;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.Route;
 import io.replicatedlog.client.internal.http.Transport;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.threads.Callbacks;
 import io.replicatedlog.client.internal.threads.ClientThreads;
 import io.replicatedlog.client.internal.threads.Completions;
@@ -151,7 +151,7 @@ public final class LogClientBuilder {
      * @throws IllegalStateException if no provider of JSON Processing is found
      */
     public LogClient build() {
-        JsonText.requireProvider();
+        ClientJson.requireProvider();
         ClientThreads own = new ClientThreads();
         HttpClient.Builder http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)

@@ -2,7 +2,7 @@ package io.replicatedlog.client;
 
 import io.replicatedlog.client.internal.events.EventParser;
 import io.replicatedlog.client.internal.http.NodeRequest;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import java.util.List;
 
 /**
@@ -23,8 +23,8 @@ record LogEvents(String path, Delivered delivered, Level level) implements Event
     public List<LogEvent> receive(EventParser.Event event) {
         return switch (event.name()) {
             case "entry" -> delivered.receiveEntry(ReplyJson.entry(event.data()));
-            case "cut" -> delivered.receiveCut(JsonText.number(event.data(), "end"));
-            case "trimmed" -> delivered.receiveTrimmed(JsonText.number(event.data(), "start"));
+            case "cut" -> delivered.receiveCut(ClientJson.number(event.data(), "end"));
+            case "trimmed" -> delivered.receiveTrimmed(ClientJson.number(event.data(), "start"));
             case EventParser.ID -> {
                 delivered.receiveExamined(Long.parseLong(event.data()));
                 yield List.of();

@@ -1,7 +1,7 @@
 package io.replicatedlog.client;
 
-import static io.replicatedlog.client.internal.json.JsonText.number;
-import static io.replicatedlog.client.internal.json.JsonText.object;
+import static io.replicatedlog.client.internal.json.ClientJson.number;
+import static io.replicatedlog.client.internal.json.ClientJson.object;
 
 import io.replicatedlog.client.internal.http.Reply;
 import jakarta.json.JsonObject;

@@ -3,7 +3,7 @@ package io.replicatedlog.client;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.http.Reply;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
@@ -67,7 +67,7 @@ final class SharedRequest {
         }
         Optional<Reply> first = Optional.empty();
         for (int i = 0; i < lines.size(); i++) {
-            JsonObject answer = JsonText.object(answers.get(i));
+            JsonObject answer = ClientJson.object(answers.get(i));
             int status = answer.getInt("status", answer.getBoolean("satisfied", true) ? 200 : 202);
             Reply line = new Reply(status, reply.retryAfterMs(), reply.logId(), answers.get(i));
             if (status != SKIPPED && !answer.getString("appended", "").equals("no")) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ class AppenderTest extends AppenderFixture {
         List<Integer> counts = new ArrayList<>();
         while (!nodes.isQuiet()) {
             Sent sent = nodes.next();
-            counts.add(JsonText.object(sent.body()).getJsonArray("messages").size());
+            counts.add(ClientJson.object(sent.body()).getJsonArray("messages").size());
             sent.stored(0);
         }
 

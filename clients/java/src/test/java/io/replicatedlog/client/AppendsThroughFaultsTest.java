@@ -5,7 +5,7 @@ import static io.replicatedlog.client.ScriptedNodes.storedAt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.json.MessageJson;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -155,7 +155,8 @@ class AppendsThroughFaultsTest {
                     sent.refuse(413, "too-large", "no");
                 } else {
                     String answer = apply(sent, random);
-                    sent.answer(sent.isShared() ? 200 : JsonText.object(answer).getInt("status", 200), answer);
+                    sent.answer(
+                            sent.isShared() ? 200 : ClientJson.object(answer).getInt("status", 200), answer);
                 }
             }
         }
@@ -169,7 +170,7 @@ class AppendsThroughFaultsTest {
         StringBuilder answers = new StringBuilder();
         boolean isSkipping = false;
         for (String line : sent.body().lines().toList()) {
-            JsonObject append = JsonText.object(line);
+            JsonObject append = ClientJson.object(line);
             int fault = random.nextInt(30);
             String answer = problem(424, "skipped", "no");
             if (!isSkipping && fault == 0) {

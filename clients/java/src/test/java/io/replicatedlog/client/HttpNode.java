@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import java.io.IOException;
@@ -69,13 +69,13 @@ final class HttpNode implements AutoCloseable {
     /** Returns the messages of an append request; one with a stream as {@code stream: message}. */
     static List<String> messages(String body) {
         if (body.startsWith("{\"messages\":")) {
-            JsonObject request = JsonText.object(body);
+            JsonObject request = ClientJson.object(body);
             return request.getJsonArray("messages").getValuesAs(JsonString.class).stream()
                     .map(message -> named(request, message.getString()))
                     .toList();
         }
         return body.lines()
-                .map(line -> JsonText.object(line.startsWith("{") ? line : "{\"message\":" + line + "}"))
+                .map(line -> ClientJson.object(line.startsWith("{") ? line : "{\"message\":" + line + "}"))
                 .map(line -> named(line, line.getString("message")))
                 .toList();
     }

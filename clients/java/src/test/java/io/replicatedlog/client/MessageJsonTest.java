@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.json.MessageJson;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class MessageJsonTest {
             }
             String json = new String(MessageJson.of(text.toString(), MAX_BYTES), UTF_8);
 
-            assertThat(JsonText.object("{\"message\":\"" + json + "\"}").getString("message"))
+            assertThat(ClientJson.object("{\"message\":\"" + json + "\"}").getString("message"))
                     .isEqualTo(text.toString());
         }
     }

@@ -3,7 +3,7 @@ package io.replicatedlog.client.consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.client.FeedEvent;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObjectBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +88,7 @@ final class Attempt implements Delivery {
     /** Replaces the output with the record of a failure. */
     synchronized void recordFailure(String stream, String error, boolean mayCopyMessage) {
         String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARACTERS));
-        JsonObjectBuilder json = JsonText.newObject()
+        JsonObjectBuilder json = ClientJson.newObject()
                 .add("stream", stream())
                 .add("offset", offset())
                 .add("attempts", attempt())

@@ -1,6 +1,6 @@
 package io.replicatedlog.client.consumer;
 
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import java.util.Optional;
@@ -23,7 +23,7 @@ record StoredPosition(String streams, long next, long generation, String owner, 
     /** @return empty if the entry is not a position, or points beyond itself, as it may in a copy of a log */
     static Optional<StoredPosition> parse(long offset, String message) {
         try {
-            JsonObject json = JsonText.object(message);
+            JsonObject json = ClientJson.object(message);
             String owner = json.getString("owner", "");
             return Optional.of(new StoredPosition(
                             json.getString("streams"),
@@ -47,7 +47,7 @@ record StoredPosition(String streams, long next, long generation, String owner, 
 
     String toJson() {
         JsonObjectBuilder json =
-                JsonText.newObject().add("streams", streams).add("next", next).add("generation", generation);
+                ClientJson.newObject().add("streams", streams).add("next", next).add("generation", generation);
         if (!owner.isEmpty()) {
             json.add("owner", owner).add("leaseMs", leaseMs).add("serial", serial);
         }

@@ -4,7 +4,7 @@ import static io.replicatedlog.client.consumer.SimulatedLog.BILLING;
 
 import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.consumer.Attempt.Output;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -151,7 +151,7 @@ final class ConsumerInvariants {
 
     private static long offsetOf(Output output) {
         return output.stream().equals(BILLING.failedStream())
-                ? JsonText.object(output.message()).getInt("offset")
+                ? ClientJson.object(output.message()).getInt("offset")
                 : Long.parseLong(output.message());
     }
 

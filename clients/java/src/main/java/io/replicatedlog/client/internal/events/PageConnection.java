@@ -6,7 +6,7 @@ import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.http.Reply;
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.threads.Serial;
 import jakarta.json.JsonObject;
 import java.util.ArrayList;
@@ -168,8 +168,8 @@ public final class PageConnection implements Connection {
 
     /** @return false if the page may not continue the entries that this connection has passed on */
     private boolean convert(Reply reply, List<Event> events) {
-        JsonObject page = JsonText.object(reply.body());
-        long committed = JsonText.number(page, "committed");
+        JsonObject page = ClientJson.object(reply.body());
+        long committed = ClientJson.number(page, "committed");
         if (isOpen() && !logId.isEmpty() && !reply.logId().isEmpty() && !logId.equals(reply.logId())) {
             if (committed < from) {
                 events.add(new Event("cut", "{\"end\":" + committed + "}"));
@@ -179,16 +179,16 @@ public final class PageConnection implements Connection {
         List<JsonObject> entries = page.getJsonArray("entries").getValuesAs(JsonObject.class);
         if (!entries.isEmpty()) {
             // Two entries of one epoch come from one primary, so the second one continues the first.
-            if (uncertainEpoch >= 0 && uncertainEpoch != JsonText.number(entries.get(0), "epoch")) {
+            if (uncertainEpoch >= 0 && uncertainEpoch != ClientJson.number(entries.get(0), "epoch")) {
                 return false;
             }
             JsonObject last = entries.get(entries.size() - 1);
-            boolean isCertain = JsonText.number(last, "offset") < committed
+            boolean isCertain = ClientJson.number(last, "offset") < committed
                     && !reply.logId().isEmpty();
-            uncertainEpoch = isCertain ? -1 : JsonText.number(last, "epoch");
+            uncertainEpoch = isCertain ? -1 : ClientJson.number(last, "epoch");
         }
         entries.forEach(entry -> events.add(new Event("entry", entry.toString())));
-        from = Math.max(from, JsonText.number(page, "next"));
+        from = Math.max(from, ClientJson.number(page, "next"));
         events.add(new Event(EventParser.ID, Long.toString(from - 1)));
         events.add(new Event("position", "{\"next\":" + from + "}"));
         return true;

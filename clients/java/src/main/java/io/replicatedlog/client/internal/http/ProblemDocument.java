@@ -1,6 +1,6 @@
 package io.replicatedlog.client.internal.http;
 
-import io.replicatedlog.client.internal.json.JsonText;
+import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
@@ -25,7 +25,7 @@ public record ProblemDocument(
      */
     public static ProblemDocument of(Reply reply) {
         try {
-            JsonObject problem = JsonText.object(reply.body());
+            JsonObject problem = ClientJson.object(reply.body());
             return new ProblemDocument(
                     reply.status(),
                     problem.getString("type", "").replace(TYPES, ""),

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Parses and builds JSON with the application's provider of JSON Processing. Thread-safe. */
-public final class JsonText {
+public final class ClientJson {
 
     /** {@code null} before the first use. Kept, because each search for a provider reads the class path. */
     private static volatile Factories found;
@@ -30,7 +30,7 @@ public final class JsonText {
         }
     }
 
-    private JsonText() {}
+    private ClientJson() {}
 
     /**
      * Finds the provider. Call it on a thread of the application, whose class loader may be needed.
@@ -55,7 +55,7 @@ public final class JsonText {
     private static Factories find() {
         Thread thread = Thread.currentThread();
         ClassLoader known = thread.getContextClassLoader();
-        thread.setContextClassLoader(JsonText.class.getClassLoader());
+        thread.setContextClassLoader(ClientJson.class.getClassLoader());
         try {
             return Factories.of(JsonProvider.provider());
         } catch (JsonException e) {
