@@ -262,7 +262,8 @@ public final class Leadership implements Replica.Listener {
         Optional<Epoch> suspected = url.isPresent() ? rules.startProbe() : Optional.empty();
         suspected.ifPresent(currentEpoch -> environment
                 .executor()
-                .execute(() -> Failure.staged(() -> parts.peers().apply(new Member(url.get())).requestPreVote(membership.introduction()))
+                .execute(() -> Failure.staged(() ->
+                                parts.peers().apply(new Member(url.get())).requestPreVote(membership.introduction()))
                         .whenComplete((position, failure) -> probeEnded(currentEpoch, failure))));
     }
 
