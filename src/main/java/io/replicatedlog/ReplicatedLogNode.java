@@ -6,23 +6,20 @@ import io.replicatedlog.election.MemberReadiness;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
+import io.replicatedlog.idempotency.IdempotencyWindow;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.Acknowledgements;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
-import io.replicatedlog.primary.AppendRefusedException;
 import io.replicatedlog.primary.Backoff;
 import io.replicatedlog.primary.GroupCommit;
-import io.replicatedlog.primary.IdempotencyWindow;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PendingReads;
-import io.replicatedlog.primary.PrimaryAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.ReplicationProgress;
-import io.replicatedlog.primary.Retention;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Epoch;
@@ -39,13 +36,14 @@ import io.replicatedlog.reading.ReadableEnd;
 import io.replicatedlog.reading.ReplacedLogDetector;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.reading.WholeLog;
+import io.replicatedlog.retention.Retention;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfig.Failover;
 import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.Scheduler;
-import io.replicatedlog.secondary.Receiver;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.RecoveryPermission;
@@ -73,7 +71,7 @@ import java.util.stream.Stream;
  * <pre>
  * as the primary:    append() ─► primaryLog ─► storage ◄─ groupCommit
  *                                    └───────► replication ─► the other nodes
- * as a secondary:    batches ─► receiver ─► replica ─► storage
+ * as a secondary:    batches ─► replica ─► storage
  * elections:         vote requests ─► replica, leadership ─► the other nodes
  * clients that read: read(), follow() ─► the whole log, or a stream ─► storage
  * </pre>
@@ -88,7 +86,6 @@ public final class ReplicatedLogNode {
 
     private final Storage storage;
     private final Replica replica;
-    private final Receiver receiver;
     private final PendingAppends pending;
     private final PrimaryLog primaryLog;
     private final WaitingReaders readers;
@@ -241,12 +238,6 @@ public final class ReplicatedLogNode {
         streams = newStreams(stores);
 
         replica = newReplica(stores.received(log), identity);
-        receiver = new Receiver(
-                replica,
-                this::moved,
-                epoch -> leadership().reachability().offersToReplace(epoch),
-                config.recordVersion(),
-                runtime.clock());
 
         pending = new PendingAppends(
                 new Acknowledgements(List.of()), runtime.threads().answers());
@@ -270,11 +261,16 @@ public final class ReplicatedLogNode {
                 this::moved);
 
         leadership = newLeadership(identity, liveness, connections);
-        readiness = new MemberReadiness(leadership, receiver, storage.identity(), storage::failure);
+        readiness = new MemberReadiness(leadership, replica, storage.identity(), storage::failure);
         reads = new LinearizableReads(
-                new LinearizableReads.Settings(self, config.requestTimeoutMs()),
-                new LinearizableReads.Parts(
-                        leadership::primary, primaryLog, replication, connections::peer, readers, storage.identity()),
+                self,
+                config.requestTimeoutMs(),
+                leadership::primary,
+                primaryLog,
+                replication,
+                connections::peer,
+                readers,
+                storage.identity(),
                 runtime.threads().calls(),
                 runtime.scheduler());
         ReplacedLogDetector replaced = new ReplacedLogDetector(
@@ -282,7 +278,7 @@ public final class ReplicatedLogNode {
                 readOnlyMode,
                 primaryLog::isEstablished,
                 () -> replica.status().primaryEnd(),
-                receiver::calls);
+                replica::calls);
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
         Retention.Limits kept = new Retention.Limits(
@@ -352,9 +348,21 @@ public final class ReplicatedLogNode {
                     public void trims() {
                         streams.beforeTrim();
                     }
+
+                    @Override
+                    public void moved() {
+                        ReplicatedLogNode.this.moved();
+                    }
+
+                    @Override
+                    public boolean offersToReplace(Epoch epoch) {
+                        return leadership().reachability().offersToReplace(epoch);
+                    }
                 },
                 runtime.random(),
-                new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()));
+                new Replica.ReorderBounds(bounds.maxHeldBackEntries(), bounds.maxHeldBackBytes()),
+                runtime.clock(),
+                config.recordVersion());
     }
 
     private PrimaryLog newPrimaryLog() {
@@ -477,8 +485,8 @@ public final class ReplicatedLogNode {
      * to {@link PrimaryLog}, which completes the outcome.
      *
      * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
-     * @return as {@link PrimaryAppends#append}
-     * @throws AppendRefusedException if the log is read-only, and as {@link PrimaryAppends#append}; nothing was stored
+     * @return as {@link PrimaryLog#append}
+     * @throws RequestRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
      */
     public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
         return intake.take(request -> request.append(append, timeoutMs));
@@ -510,7 +518,7 @@ public final class ReplicatedLogNode {
 
     /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed. */
     private void followCommitted() {
-        primaryLog.appends().followKeys();
+        primaryLog.followKeys();
         streams.follow();
     }
 
@@ -570,11 +578,6 @@ public final class ReplicatedLogNode {
     /** The heartbeats that the primary sends. */
     public Heartbeats heartbeats() {
         return heartbeats;
-    }
-
-    /** Where calls of a primary go. */
-    public Receiver receiver() {
-        return receiver;
     }
 
     /** The log as a secondary writes it. */

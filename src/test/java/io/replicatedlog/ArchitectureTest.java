@@ -73,9 +73,20 @@ class ArchitectureTest {
         DEPENDENCIES.put("heartbeat", List.of("protocol", "runtime", "tracing"));
         DEPENDENCIES.put("storage", List.of("protocol", "reading", "runtime", "log"));
         DEPENDENCIES.put("secondary", List.of("storage", "protocol", "reading", "runtime", "log"));
+        DEPENDENCIES.put("idempotency", List.of("runtime", "log"));
         DEPENDENCIES.put(
                 "primary",
-                List.of("storage", "heartbeat", "protocol", "streams", "reading", "runtime", "log", "tracing"));
+                List.of(
+                        "idempotency",
+                        "storage",
+                        "heartbeat",
+                        "protocol",
+                        "streams",
+                        "reading",
+                        "runtime",
+                        "log",
+                        "tracing"));
+        DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "runtime", "log"));
         DEPENDENCIES.put(
                 "election",
                 List.of("primary", "secondary", "storage", "heartbeat", "protocol", "reading", "runtime", "log"));
@@ -83,6 +94,8 @@ class ArchitectureTest {
                 NODE,
                 List.of(
                         "election",
+                        "retention",
+                        "idempotency",
                         "primary",
                         "secondary",
                         "storage",
@@ -200,12 +213,36 @@ class ArchitectureTest {
                     .toArray(String[]::new));
 
     @ArchTest
+    static final ArchRule RECORDS_NEED_NO_FILES = noClasses()
+            .that()
+            .resideInAPackage(ROOT + "log")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(ROOT + "log.disk", ROOT + "log.segments");
+
+    @ArchTest
+    static final ArchRule A_DISK_NEEDS_NO_SEGMENTS = noClasses()
+            .that()
+            .resideInAPackage(ROOT + "log.disk")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(ROOT + "log.segments");
+
+    @ArchTest
     static final ArchRule LOG_IS_PLAIN_JAVA = classes()
             .that()
             .resideInAPackage(ROOT + "log..")
             .should()
             .onlyDependOnClassesThat()
             .resideInAnyPackage(ROOT + "log..", "java..");
+
+    @ArchTest
+    static final ArchRule CLIENT_INTERNALS_USE_NO_EXPORTED_CLASS = classes()
+            .that()
+            .resideInAPackage(ROOT + "client.internal..")
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(ROOT + "client.internal..", "java..", "jakarta.json..");
 
     @ArchTest
     static final ArchRule A_NODE_NEEDS_NO_PLATFORM = noClasses()

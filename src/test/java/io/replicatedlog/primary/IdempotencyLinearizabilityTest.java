@@ -2,12 +2,14 @@ package io.replicatedlog.primary;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.idempotency.IdempotencyWindow;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.SampleStreams;
 import java.net.URI;
@@ -95,13 +97,12 @@ public class IdempotencyLinearizabilityTest {
     private String append(String key, String message, OptionalLong end) {
         Append append = new Append(key, List.of(message.getBytes(UTF_8)), new WriteQuorum(1), end);
         try {
-            return String.valueOf(primary.appends()
-                    .append(append, Long.MAX_VALUE)
+            return String.valueOf(primary.append(append, Long.MAX_VALUE)
                     .outcome()
                     .toCompletableFuture()
                     .join()
                     .offset());
-        } catch (AppendRefusedException e) {
+        } catch (RequestRefusedException e) {
             return e.reason().name();
         } catch (EndMovedException e) {
             return "the end is " + e.end();

@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,23 +31,25 @@ class PrimaryLogTrimTest {
 
     @Test
     void shouldTrimCommittedEntries() {
-        assertThat(node.primary.trims().trim(3)).isEqualTo(3);
+        assertThat(node.primary.trim(3)).isEqualTo(3);
 
         assertThat(messages(log)).containsExactly("d");
     }
 
     @Test
     void shouldReturnTheCurrentStartIfTheEntriesWereTrimmed() {
-        node.primary.trims().trim(2);
+        node.primary.trim(2);
 
-        assertThat(node.primary.trims().trim(1)).isEqualTo(2);
-        assertThat(node.primary.trims().trim(2)).isEqualTo(2);
+        assertThat(node.primary.trim(1)).isEqualTo(2);
+        assertThat(node.primary.trim(2)).isEqualTo(2);
     }
 
     @Test
     void shouldRefuseToTrimUncommittedEntries() {
-        assertThatThrownBy(() -> node.primary.trims().trim(4))
-                .isInstanceOf(NotCommittedException.class)
+        assertThatThrownBy(() -> node.primary.trim(4))
+                .isInstanceOfSatisfying(
+                        RequestRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Reason.NOT_COMMITTED))
                 .hasMessageContaining("committed only up to offset 3");
 
         assertThat(log.start()).isZero();
@@ -55,14 +59,17 @@ class PrimaryLogTrimTest {
     void shouldRefuseToTrimWithoutAnEpoch() {
         node.primary.stepDown("over");
 
-        assertThatThrownBy(() -> node.primary.trims().trim(1)).isInstanceOf(AppendRefusedException.class);
+        assertThatThrownBy(() -> node.primary.trim(1))
+                .isInstanceOfSatisfying(
+                        RequestRefusedException.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(Reason.READ_ONLY));
 
         assertThat(log.start()).isZero();
     }
 
     @Test
     void shouldSendItsStartAndTheEntriesFromThere() {
-        node.primary.trims().trim(2);
+        node.primary.trim(2);
 
         Batch probe = node.read(new ReplicationProgress.Call(4, 0, 0));
         assertThat(probe.logStart()).isEqualTo(2);

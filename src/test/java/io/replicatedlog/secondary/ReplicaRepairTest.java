@@ -9,9 +9,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.SegmentedLog;
-import io.replicatedlog.log.SimulatedDisk;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.UnaskedPeer;
 import io.replicatedlog.runtime.Liveness;
@@ -74,12 +74,11 @@ class ReplicaRepairTest extends ReplicaFixture {
         }
 
         private void receive(int first, int committed, Records records) {
-            replica.follower()
-                    .receive(batch(FIRST, Math.min(1, first), records)
-                            .committed(committed)
-                            .end(ENTRIES)
-                            .members(members(id))
-                            .build());
+            replica.receive(batch(FIRST, Math.min(1, first), records)
+                    .committed(committed)
+                    .end(ENTRIES)
+                    .members(members(id))
+                    .build());
         }
 
         private void start() throws IOException {
@@ -104,7 +103,9 @@ class ReplicaRepairTest extends ReplicaFixture {
                     storage::requireResponsive,
                     Replica.Listener.NONE,
                     new Random(1),
-                    LARGE_BUFFER);
+                    LARGE_BUFFER,
+                    new ManualTime(),
+                    1);
         }
 
         private List<Peer> others() {

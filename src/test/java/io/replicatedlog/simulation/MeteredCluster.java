@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.log.ReplicatedLogException;
-import io.replicatedlog.log.SegmentedLog;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.metrics.SampleSurvey;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
-import io.replicatedlog.primary.Retention;
 import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.retention.Retention;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

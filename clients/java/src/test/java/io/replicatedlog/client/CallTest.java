@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.Reply;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.OptionalLong;
@@ -27,8 +29,7 @@ class CallTest {
             OptionalLong.empty(),
             "",
             "application/json",
-            new byte[0],
-            0);
+            new byte[0]);
 
     private ScriptedNodes nodes = new ScriptedNodes(3);
     private Call call;
@@ -91,7 +92,7 @@ class CallTest {
     void shouldWaitLongerForALargeRequestAfterEachSilence() {
         nodes.next().stored(0);
         OptionalLong none = OptionalLong.empty();
-        start(new NodeRequest("/api/v1/append", "key", none, false, none, "", "", new byte[1 << 20], 1 << 20));
+        start(new NodeRequest("/api/v1/append", "key", none, false, none, "", "", new byte[1 << 20]));
         nodes.next();
         nodes.advance(ScriptedNodes.ANSWER_TIMEOUT_MS);
 

@@ -1,0 +1,255 @@
+package io.replicatedlog.client.internal.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodySubscriber;
+import java.net.http.HttpResponse.BodySubscribers;
+import java.net.http.HttpResponse.ResponseInfo;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Sends requests over HTTP. Thread-safe. */
+public final class HttpTransport implements Transport {
+
+    private static final String EVENTS = "text/event-stream";
+    private static final String LOG_ID = "Log-Id";
+
+    private final ClosableHttpClient client;
+    private final List<String> nodes;
+    private final Supplier<String> token;
+    private volatile boolean isClosed;
+
+    /**
+     * @param nodes the URLs of the nodes, without a slash at the end
+     * @param token supplies the bearer token for each request; {@code null} for no token
+     */
+    public HttpTransport(ClosableHttpClient client, List<String> nodes, Supplier<String> token) {
+        this.client = client;
+        this.nodes = nodes;
+        this.token = token;
+    }
+
+    /** Ends all connections. Later requests fail. */
+    public void close() {
+        isClosed = true;
+        client.close();
+    }
+
+    @Override
+    public CompletableFuture<Reply> send(int node, NodeRequest request, Runnable progress) {
+        Exchange exchange = new Exchange(progress);
+        String accepted = "".equals(request.key()) ? NodeRequest.LINES : "application/json";
+        exchange.send(node, request, accepted, info -> new ProgressReporter<>(exchange.text(info), progress));
+        return exchange;
+    }
+
+    @Override
+    public CompletableFuture<Reply> stream(
+            int node, NodeRequest request, Consumer<String> logId, Flow.Subscriber<List<ByteBuffer>> events) {
+        Exchange exchange = new Exchange(() -> {});
+        exchange.send(node, request, EVENTS, info -> {
+            logId.accept(logId(info));
+            return isStream(info)
+                    ? BodySubscribers.fromSubscriber(events, all -> exchange.complete(info, ""))
+                    : exchange.text(info);
+        });
+        return exchange;
+    }
+
+    private static String logId(ResponseInfo info) {
+        return info.headers()
+                .firstValue(LOG_ID)
+                .filter(NodeRequest.LOG_ID.asMatchPredicate())
+                .orElse("");
+    }
+
+    /** Returns whether the body is an event stream. A proxy may answer with status 200 and a page of its own. */
+    private static boolean isStream(ResponseInfo info) {
+        return info.statusCode() == 200
+                && info.headers().firstValue("Content-Type").orElse("").startsWith(EVENTS);
+    }
+
+    /** Reports each part of a body that the connection takes. It takes the next part when it has written the last one. */
+    private record Upload(BodyPublisher body, Runnable progress) implements BodyPublisher {
+
+        @Override
+        public long contentLength() {
+            return body.contentLength();
+        }
+
+        @Override
+        public void subscribe(Flow.Subscriber<? super ByteBuffer> connection) {
+            body.subscribe(new Flow.Subscriber<ByteBuffer>() {
+                @Override
+                public void onSubscribe(Flow.Subscription subscription) {
+                    connection.onSubscribe(subscription);
+                }
+
+                @Override
+                public void onNext(ByteBuffer part) {
+                    progress.run();
+                    connection.onNext(part);
+                }
+
+                @Override
+                public void onError(Throwable failure) {
+                    connection.onError(failure);
+                }
+
+                @Override
+                public void onComplete() {
+                    connection.onComplete();
+                }
+            });
+        }
+    }
+
+    /** Reports each received part of a body. */
+    private record ProgressReporter<T>(BodySubscriber<T> body, Runnable progress) implements BodySubscriber<T> {
+
+        @Override
+        public void onSubscribe(Flow.Subscription subscription) {
+            body.onSubscribe(subscription);
+        }
+
+        @Override
+        public void onNext(List<ByteBuffer> part) {
+            progress.run();
+            body.onNext(part);
+        }
+
+        @Override
+        public void onError(Throwable failure) {
+            body.onError(failure);
+        }
+
+        @Override
+        public void onComplete() {
+            body.onComplete();
+        }
+
+        @Override
+        public CompletionStage<T> getBody() {
+            return body.getBody();
+        }
+    }
+
+    /**
+     * A request and its answer. The thread that has read the answer completes this future. The JDK completes its own
+     * future on the common pool, where a task of any other code in the process may block. With two processors it even starts a
+     * thread for that. So this class completes that future first.
+     */
+    private final class Exchange extends CompletableFuture<Reply> {
+
+        /** The future of the JDK's HTTP client; this object until the request is sent. */
+        private volatile CompletableFuture<?> sent = this;
+
+        /** Set before the request is sent. */
+        private volatile BearerToken bearer;
+
+        private final Runnable progress;
+
+        private Exchange(Runnable progress) {
+            this.progress = progress;
+        }
+
+        private void send(int node, NodeRequest request, String accepted, BodyHandler<Void> body) {
+            if (isClosed) {
+                completeExceptionally(new ConnectException(CLOSED));
+                return;
+            }
+            HttpRequest httpRequest;
+            try {
+                bearer = BearerToken.from(token);
+                httpRequest = httpRequest(node, request, accepted, bearer, progress);
+            } catch (BearerToken.UnusableException e) {
+                completeExceptionally(e);
+                return;
+            } catch (RuntimeException | Error e) {
+                ConnectException unsent = new ConnectException("Cannot create the request: " + e);
+                unsent.initCause(e);
+                completeExceptionally(unsent);
+                return;
+            }
+            CompletableFuture<?> http;
+            try {
+                http = client.http().sendAsync(httpRequest, body);
+            } catch (RuntimeException | Error e) { // the system may have no free thread
+                completeExceptionally(e);
+                return;
+            }
+            sent = http;
+            http.whenComplete((reply, failure) -> {
+                if (failure != null) {
+                    completeExceptionally(failure);
+                }
+            });
+            if (isCancelled()) {
+                http.cancel(true);
+            }
+        }
+
+        private BodySubscriber<Void> text(ResponseInfo info) {
+            return BodySubscribers.mapping(BodySubscribers.ofString(UTF_8), body -> complete(info, body));
+        }
+
+        private Void complete(ResponseInfo info, String body) {
+            long retryAfterS = info.headers()
+                    .firstValue("Retry-After")
+                    .filter(value -> value.matches("[0-9]{1,6}"))
+                    .map(Long::parseLong)
+                    .orElse(0L);
+            if (sent != this) {
+                sent.complete(null);
+            }
+            complete(new Reply(
+                    info.statusCode(),
+                    1_000 * retryAfterS,
+                    logId(info),
+                    info.statusCode() == 200 ? body : bearer.hideIn(body)));
+            return null;
+        }
+
+        @Override
+        public boolean cancel(boolean mayInterrupt) {
+            boolean isCancelled = super.cancel(mayInterrupt);
+            if (sent != this) {
+                sent.cancel(mayInterrupt);
+            }
+            return isCancelled;
+        }
+    }
+
+    private HttpRequest httpRequest(
+            int node, NodeRequest request, String accepted, BearerToken bearer, Runnable progress) {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(nodes.get(node) + request.path()))
+                .header("Accept", accepted);
+        if (request.isAppend()) {
+            builder.header("Content-Type", request.type())
+                    .POST(new Upload(BodyPublishers.ofByteArray(request.body()), progress));
+            if (!request.key().isEmpty()) {
+                builder.header("Idempotency-Key", request.key());
+            }
+            request.expectedEnd().ifPresent(end -> builder.header("If-Match", "\"" + end + "\""));
+            if (request.isRepeated()) {
+                request.since().ifPresent(end -> builder.header("Idempotency-Since", Long.toString(end)));
+            }
+        }
+        if (!request.logId().isEmpty()) {
+            builder.header(LOG_ID, request.logId());
+        }
+        bearer.addTo(builder);
+        return builder.build();
+    }
+}

@@ -1,0 +1,62 @@
+package io.replicatedlog.client.internal.http;
+
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/**
+ * A request that any node can serve.
+ *
+ * @param path the path, with its query
+ * @param key the {@code Idempotency-Key} of an append; empty for a request whose lines have their own keys, {@code null} for a read
+ * @param since an offset that was committed before the key was first sent; empty if unknown
+ * @param isRepeated true if the log may already have the messages
+ * @param expectedEnd the end that the log must have for the append; empty for no condition
+ * @param logId the log for which the request is meant; empty for any log
+ * @param type the media type of the body; empty for a read
+ * @param body the messages of an append; never modified
+ */
+public record NodeRequest(
+        String path,
+        String key,
+        OptionalLong since,
+        boolean isRepeated,
+        OptionalLong expectedEnd,
+        String logId,
+        String type,
+        byte[] body) {
+
+    /** The form of a log's id, which is safe in a header. */
+    public static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9-]{0,64}");
+
+    public static final String LINES = "application/x-ndjson";
+
+    public static NodeRequest read(String path) {
+        return read(path, "");
+    }
+
+    public static NodeRequest read(String path, String logId) {
+        return new NodeRequest(path, null, OptionalLong.empty(), false, OptionalLong.empty(), logId, "", new byte[0]);
+    }
+
+    public boolean isAppend() {
+        return key != null;
+    }
+
+    /** Returns the request with a parameter that makes a secondary answer with a redirect instead of forwarding. */
+    public NodeRequest withRedirect() {
+        return new NodeRequest(
+                path + (path.contains("?") ? '&' : '?') + "redirect=true",
+                key,
+                since,
+                isRepeated,
+                expectedEnd,
+                logId,
+                type,
+                body);
+    }
+
+    /** Returns the request, marked as a repetition: the log may already have the messages. */
+    public NodeRequest asRepeated() {
+        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body);
+    }
+}

@@ -1,0 +1,178 @@
+package io.replicatedlog.idempotency;
+
+import static io.replicatedlog.primary.SamplePrimary.FIRST;
+import static io.replicatedlog.primary.SamplePrimary.NODE;
+import static io.replicatedlog.primary.SamplePrimary.SECOND;
+import static io.replicatedlog.primary.SamplePrimary.keyed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.log.InMemoryLog;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.SamplePrimary;
+import io.replicatedlog.storage.IdentityStore;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The lifetime of a key with right and wrong wall clocks. */
+class IdempotencyWindowTest {
+
+    private static final long HOUR_MS = 3_600_000;
+    private static final long DAY_MS = 24 * HOUR_MS;
+
+    private final Log log = new InMemoryLog(1_000_000);
+    private final SamplePrimary node = new SamplePrimary(
+                    log, IdentityStore.inMemory(NODE), new IdempotencyWindow.Limits(1_000, HOUR_MS))
+            .establish(FIRST);
+
+    @Test
+    void shouldKeepKeysWhileTheWallClockStaysAheadOrGoesBack() {
+        append("early");
+        node.time.setWallClock(node.time.wallClockMs() + DAY_MS);
+        assertThat(append("early")).isZero();
+        node.time.setWallClock(node.time.wallClockMs() - 5 * DAY_MS);
+        assertThat(append("early")).isZero();
+
+        node.time.advance(HOUR_MS);
+        assertThat(append("early")).isZero();
+        node.time.advance(1);
+        assertThat(append("early")).as("an hour has passed").isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepEarlierKeysWhenTheWallClockJumpsAheadForOneAppend(boolean readsKeysFromTheLog) {
+        append("early");
+        long now = node.time.wallClockMs();
+        node.time.setWallClock(now + DAY_MS);
+        append("ahead");
+        node.time.setWallClock(now);
+        append("late");
+
+        if (readsKeysFromTheLog) {
+            node.establish(SECOND);
+        }
+
+        assertThat(append("early")).isZero();
+        assertThat(append("ahead")).isEqualTo(1);
+        assertThat(append("late")).isEqualTo(2);
+        node.time.advance(HOUR_MS);
+        assertThat(append("ahead")).as("the key counts as new").isEqualTo(1);
+        node.time.advance(1);
+        assertThat(append("ahead")).as("the key has expired").isEqualTo(3);
+    }
+
+    /** The clock of the next or of the previous primary is wrong. */
+    @ParameterizedTest
+    @ValueSource(longs = {-400 * DAY_MS, -DAY_MS, 25 * HOUR_MS, 400 * DAY_MS})
+    void shouldKnowAllKeysAfterAFailoverWithAWrongClock(long aheadMs) {
+        append("early");
+        long now = node.time.wallClockMs();
+        node.time.setWallClock(now + aheadMs);
+        append("with the wrong clock");
+
+        SamplePrimary next = another();
+        next.time.setWallClock(next.time.wallClockMs() - aheadMs);
+        next.establish(SECOND);
+
+        assertThat(append(next, "early")).isZero();
+        assertThat(append(next, "with the wrong clock")).isEqualTo(1);
+        assertThat(log.end()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldForgetAKeyThatExpiredBeforeTheStart() {
+        append("over");
+        node.time.advance(HOUR_MS / 2);
+        append("half over");
+        node.time.advance(HOUR_MS / 2 + 1);
+        append("new");
+        SamplePrimary next = another();
+        next.time.setWallClock(node.time.wallClockMs());
+        next.establish(SECOND);
+
+        assertThat(append(next, "half over")).isEqualTo(1);
+        assertThat(append(next, "over")).isEqualTo(3);
+        next.time.advance(HOUR_MS / 2);
+
+        assertThat(append(next, "half over")).isEqualTo(4);
+        assertThat(append(next, "new")).isEqualTo(2);
+    }
+
+    /** The primaries before and after it have the right time. */
+    @Test
+    void shouldKnowTheKeysOfAPrimaryWhoseClockWasBehind() {
+        append("early");
+        node.time.setWallClock(node.time.wallClockMs() - DAY_MS);
+        append("behind");
+        node.time.setWallClock(node.time.wallClockMs() + DAY_MS);
+        append("late");
+        SamplePrimary next = another();
+        next.establish(SECOND);
+
+        assertThat(append(next, "behind")).isEqualTo(1);
+    }
+
+    @Test
+    void shouldMeasureTheAgeOfAKeyFromItsReadIfItIsUnknown() {
+        append("early");
+        SamplePrimary next = another();
+        next.establish(SECOND);
+
+        next.time.advance(HOUR_MS);
+        assertThat(append(next, "early")).isZero();
+        next.time.advance(1);
+
+        assertThat(append(next, "early")).isEqualTo(1);
+    }
+
+    @Test
+    void shouldForgetAKeyOnceAllItsEntriesAreTrimmed() {
+        append("gone");
+        node.append(keyed("cut", 1, "x", "y", "z")).join();
+        append("whole");
+        log.trim(2);
+
+        node.establish(SECOND);
+
+        assertThat(node.append(keyed("cut", 1, "x", "y", "z")).join().offset()).isEqualTo(3);
+        assertThat(append("whole")).isEqualTo(4);
+        assertThat(append("gone")).as("a new append").isEqualTo(5);
+    }
+
+    @Test
+    void shouldReturnTheTimestampOfTheFirstAppend() {
+        long first = timestamp("early");
+        node.time.advance(10);
+        long second = timestamp("late");
+
+        assertThat(second).isEqualTo(first + 10);
+        assertThat(timestamp("early")).isEqualTo(first);
+        node.establish(SECOND);
+        assertThat(timestamp("early")).isEqualTo(first);
+        assertThat(timestamp("late")).isEqualTo(second);
+        assertThat(log.end()).isEqualTo(2);
+    }
+
+    /** Another node with the same log. */
+    private SamplePrimary another() {
+        return new SamplePrimary(
+                log, IdentityStore.inMemory(new UUID(8, 2)), new IdempotencyWindow.Limits(1_000, HOUR_MS));
+    }
+
+    private long timestamp(String key) {
+        return node.primary
+                .append(keyed(key, 1, "message of " + key), Long.MAX_VALUE)
+                .timestamp();
+    }
+
+    /** @return the offset of the entry */
+    private long append(String key) {
+        return append(node, key);
+    }
+
+    private static long append(SamplePrimary node, String key) {
+        return node.append(keyed(key, 1, "message of " + key)).join().offset();
+    }
+}
