@@ -96,7 +96,7 @@ public class ClientAccess implements DynamicFeature {
             tokens = new TokenCheck(
                     given,
                     config.access().roles(),
-                    () -> HttpClients.ofIssuer(config.access().tls(), threads.answers()),
+                    () -> HttpClients.ofIssuer(config.access().tls()),
                     threads,
                     Clock.SYSTEM);
             // The ports are still closed. Without this wait, the first requests would get 503 from a node that is

@@ -24,16 +24,16 @@ public final class HttpClients {
     }
 
     /**
-     * Creates a client for the issuer of tokens. It trusts the authorities that Java knows.
+     * Creates a client for the issuer of tokens. It trusts the authorities that Java knows. It has the JDK's threads,
+     * because those of the platform run no task until the application has started.
      *
      * @param tls whether to trust the authorities of the server's configuration too
      */
-    public static HttpClient ofIssuer(boolean tls, Executor executor) {
+    public static HttpClient ofIssuer(boolean tls) {
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(5))
-                .followRedirects(HttpClient.Redirect.NORMAL)
-                .executor(executor);
+                .followRedirects(HttpClient.Redirect.NORMAL);
         return (tls ? builder.sslContext(ServerTls.forIssuer()) : builder).build();
     }
 }
