@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The server's work area, in which it caches its features and its configuration. The caches halve the time of a start,
+ * The server's work area, in which it caches its features and its configuration. The caches shorten a start,
  * but the server does not notice when they are outdated. So they are kept only from an orderly stop to a start of the
  * same program with the same features.
  */
