@@ -2,7 +2,7 @@ package io.replicatedlog.api;
 
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.Failure;
@@ -113,10 +113,7 @@ public class Forwarder {
     }
 
     /**
-     * The response to the client: the answer, or a problem if the request has failed.
-     *
-     * @param primary names the other node in a sentence
-     * @param advice for a client whose request may or may not have taken effect
+     * The response to the client: the answer, or {@link #unanswered} if the request has failed.
      */
     public static Response response(String primary, String advice, Answer answer, Throwable failure) {
         if (failure == null) {
@@ -124,10 +121,21 @@ public class Forwarder {
             answer.headers().forEach(response::header);
             return response.build();
         }
+        return ProblemMapper.answer(unanswered(primary, advice, failure));
+    }
+
+    /**
+     * The problem of a request that has failed.
+     *
+     * @param primary names the other node in a sentence
+     * @param advice for a client whose request may or may not have taken effect
+     */
+    public static BadRequestProblem unanswered(String primary, String advice, Throwable failure) {
         Throwable cause = Failure.unwrap(failure);
         LOG.log(FINE, cause, () -> primary + " did not answer a forwarded request");
         return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
-                ? Problem.response(ProblemType.PRIMARY_UNKNOWN, primary + " cannot be reached; try again in a moment")
-                : Problem.response(ProblemType.OUTCOME_UNKNOWN, primary + " did not answer; " + advice);
+                ? new BadRequestProblem(
+                        ProblemType.PRIMARY_UNKNOWN, primary + " cannot be reached; try again in a moment")
+                : new BadRequestProblem(ProblemType.OUTCOME_UNKNOWN, primary + " did not answer; " + advice);
     }
 }

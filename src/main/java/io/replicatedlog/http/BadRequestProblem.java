@@ -2,7 +2,10 @@ package io.replicatedlog.http;
 
 import io.replicatedlog.log.ReplicatedLogException;
 
-/** A request that is refused before anything is stored. The message says what to send instead, or when to retry. */
+/**
+ * A request that fails with a problem of this type. The message says what to send instead, or when to retry. Nothing was
+ * stored, unless the type says that the outcome is unknown.
+ */
 public final class BadRequestProblem extends ReplicatedLogException {
     private static final long serialVersionUID = 1L;
 

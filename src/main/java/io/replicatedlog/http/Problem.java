@@ -1,12 +1,17 @@
 package io.replicatedlog.http;
 
 import jakarta.json.Json;
+import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonReader;
+import jakarta.json.JsonReaderFactory;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
+import java.io.StringReader;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A problem document (RFC 9457) and the response with it. Immutable.
@@ -21,6 +26,8 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     private static final int RETRY_AFTER_S = 1;
 
+    private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
+
     /** The outcome for the messages of the request; {@code NO} and {@code YES} only if that is certain. */
     public enum Appended {
         NO,
@@ -34,6 +41,36 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
      */
     public static Problem of(ProblemType type, String detail) {
         return new Problem(type, type.status(), detail, type.appended(), JsonObject.EMPTY_JSON_OBJECT);
+    }
+
+    /**
+     * Reads the problem of another node. Its members stay as they are, also those that this release does not know.
+     *
+     * @param status counts if the document has none
+     */
+    public static Problem of(JsonObject document, int status) {
+        String uri = document.getString("type", "");
+        ProblemType type = Stream.of(ProblemType.values())
+                .filter(known -> known.uri().equals(uri))
+                .findFirst()
+                .orElse(ProblemType.OTHER);
+        // Without a document, the server of a node that stops may have answered, or a proxy.
+        String unsaid = status < 400 || status >= 500 ? "unknown" : "no";
+        return new Problem(
+                type,
+                document.getInt("status", status < 400 ? 502 : status),
+                document.getString("detail", "The other node answered with status " + status),
+                "no".equals(document.getString("appended", unsaid)) ? Appended.NO : Appended.UNKNOWN,
+                document);
+    }
+
+    /** Parses the body of an answer; empty if the body is not a JSON object. */
+    public static JsonObject json(String body) {
+        try (JsonReader reader = READERS.createReader(new StringReader(body))) {
+            return reader.readObject();
+        } catch (JsonException e) {
+            return JsonObject.EMPTY_JSON_OBJECT;
+        }
     }
 
     public static Response response(ProblemType type, String detail) {

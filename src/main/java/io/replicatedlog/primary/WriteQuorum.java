@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import io.replicatedlog.heartbeat.Quorum;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The number of nodes, the primary included, that must hold an entry before its client is answered.
@@ -10,6 +11,9 @@ import java.util.Optional;
  * @param isMajority whether to wait for a majority, also if the members change during the wait
  */
 public record WriteQuorum(int nodes, boolean isMajority) {
+
+    /** Nine digits cannot overflow, and no cluster has a billion nodes. */
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
     /** Waits for this number of nodes, also if the members change. */
     public WriteQuorum(int nodes) {
@@ -28,8 +32,7 @@ public record WriteQuorum(int nodes, boolean isMajority) {
      * @return empty for any other text
      */
     public static Optional<WriteQuorum> parse(String text, int configured) {
-        // Nine digits cannot overflow, and no cluster has a billion nodes.
-        return text.matches("[0-9]{1,9}") ? of(Integer.parseInt(text), configured) : named(text, configured);
+        return NUMBER.matcher(text).matches() ? of(Integer.parseInt(text), configured) : named(text, configured);
     }
 
     /** {@code majority} or {@code all} of the configured nodes; empty for any other name. */

@@ -2,6 +2,7 @@ package io.replicatedlog.api.append;
 
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import jakarta.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -37,6 +38,17 @@ public record AppendAnswer(long offset, long timestamp, Integer count, int w, in
             json.append(",\"satisfied\":").append(satisfied);
         }
         return new ShortBody(json.append('}').toString().getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Reads what {@link #toBody} has written. */
+    static AppendAnswer of(JsonObject json) {
+        return new AppendAnswer(
+                json.getJsonNumber("offset").longValue(),
+                json.getJsonNumber("timestamp").longValue(),
+                json.containsKey("count") ? json.getInt("count") : null,
+                json.getInt("w"),
+                json.getInt("acks"),
+                json.getBoolean("satisfied", true) ? null : Boolean.FALSE);
     }
 
     /**

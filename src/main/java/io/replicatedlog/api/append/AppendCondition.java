@@ -8,8 +8,10 @@ import io.replicatedlog.primary.AppendStreams;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,8 +23,14 @@ import java.util.stream.Stream;
  * @param since of {@code Idempotency-Since}, which a repeated append sends: the end offset that its client knew
  *     before the first attempt
  * @param expectedEnds of {@code If-Match}: the log must end at one of these offsets; empty for any end
+ * @param logId of {@code Log-Id}; empty for any log
  */
-record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
+public record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds, Optional<UUID> logId) {
+
+    static final AppendCondition NONE = ofKey("");
+
+    /** The expected end of an entity tag that is not an offset. No log ends there. */
+    static final long NO_END = -1;
 
     /** Printable ASCII. The header's draft requires quotes; most clients omit them. */
     private static final Pattern KEY = Pattern.compile("\"((?:[ !#-\\[\\]-~]|\\\\[\"\\\\]){1,200}+)\"|([!#-~]+)");
@@ -35,7 +43,20 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
 
     private static final Pattern OFFSET = Pattern.compile("[0-9]{1,18}");
 
-    private static final long NO_END = -1;
+    /** @param key empty for none */
+    public static AppendCondition ofKey(String key) {
+        return new AppendCondition(key, OptionalLong.empty(), Set.of(), Optional.empty());
+    }
+
+    /** The Idempotency-Key of a request; empty if it has none. */
+    public static String keyOf(HttpHeaders headers) {
+        List<String> values = headers.getRequestHeader(AppendParameters.IDEMPOTENCY_KEY);
+        return values == null || values.isEmpty() ? "" : key(values);
+    }
+
+    AppendCondition in(Optional<UUID> expectedLog) {
+        return new AppendCondition(key, since, expectedEnds, expectedLog);
+    }
 
     /**
      * Parses the headers, each of which may be absent.
@@ -48,7 +69,8 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
                 idempotencySinces.isEmpty()
                         ? OptionalLong.empty()
                         : since(idempotencySinces, !idempotencyKeys.isEmpty()),
-                ends(ifMatches));
+                ends(ifMatches),
+                Optional.empty());
     }
 
     /**
@@ -105,9 +127,11 @@ record AppendCondition(String key, OptionalLong since, Set<Long> expectedEnds) {
                         + " printable ASCII characters, such as a random UUID; in quotes if it has spaces");
     }
 
-    /** A key in quotes, for a header or for JSON. */
-    static String quoted(String key) {
-        return '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    /** Quotes a key only if it needs that, because earlier releases know no escapes in quotes. */
+    static String asHeader(String key) {
+        return key.contains(" ") || key.contains("\"")
+                ? '"' + key.replace("\\", "\\\\").replace("\"", "\\\"") + '"'
+                : key;
     }
 
     private static OptionalLong since(List<String> values, boolean hasKey) {

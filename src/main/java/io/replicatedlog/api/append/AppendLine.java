@@ -1,7 +1,7 @@
 package io.replicatedlog.api.append;
 
-import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.api.LogIds;
+import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -29,26 +29,20 @@ final class AppendLine {
     private Set<Long> expectedEnds = Set.of();
     private Optional<UUID> logId = Optional.empty();
 
-    /** One of these is {@code null}. */
-    private AppendRequest request;
-
-    private BadRequestProblem refusal;
-
     private AppendLine() {}
 
     /**
      * Reads all lines, and skips empty ones.
      *
-     * @param nodes the number of members
      * @throws BadRequestProblem if a line is malformed, or the request is beyond its limits
      */
-    static List<AppendLine> readAll(byte[] body, NodeConfig config, int nodes) {
-        List<AppendLine> lines = new ArrayList<>();
+    static List<Item> readAll(byte[] body, NodeConfig config) {
+        List<Item> lines = new ArrayList<>();
         int[] messages = {0};
         LinesFormat.forEachLine(body, text -> {
-            AppendLine line = read(text, config, nodes);
+            Item line = read(text, config);
             lines.add(line);
-            messages[0] += line.request == null ? 0 : line.request.messages().size();
+            messages[0] += line.isRefused() ? 0 : line.request().messages().size();
             if (lines.size() > MAX_LINES || messages[0] > config.bounds().maxBatchEntries()) {
                 throw new BadRequestProblem(
                         ProblemType.TOO_LARGE,
@@ -62,24 +56,25 @@ final class AppendLine {
         return lines;
     }
 
-    private static AppendLine read(ByteBuffer text, NodeConfig config, int nodes) {
-        AppendLine line = new AppendLine();
-        try {
-            byte[] json = Arrays.copyOfRange(text.array(), text.position(), text.limit());
-            AppendRequest request = JsonFormat.decode(json, config, nodes, line::readMember);
-            if (line.since.isPresent() && line.key.isEmpty()) {
-                throw invalid("\"since\" needs a \"key\"");
-            }
-            line.request = request;
-        } catch (BadRequestProblem e) {
-            if (e.type() == ProblemType.BAD_REQUEST) {
-                throw e;
+    private static Item read(ByteBuffer text, NodeConfig config) {
+        byte[] json = Arrays.copyOfRange(text.array(), text.position(), text.limit());
+        Item item = Item.decoded(() -> new AppendLine().decode(json, config));
+        if (item.isRefused()) {
+            if (item.refusal().type() == ProblemType.BAD_REQUEST) {
+                throw item.refusal();
             }
             // The rest of the line is not read yet, and may be malformed.
             JsonBody.parse(text, "expected a JSON object", JsonBody::skip);
-            line.refusal = e;
         }
-        return line;
+        return item;
+    }
+
+    private AppendRequest decode(byte[] json, NodeConfig config) {
+        AppendRequest request = JsonFormat.decode(json, config, this::readMember);
+        if (since.isPresent() && key.isEmpty()) {
+            throw invalid("\"since\" needs a \"key\"");
+        }
+        return request.with(new AppendCondition(key, since, expectedEnds, logId));
     }
 
     /** @return false if the member is not one of a line */
@@ -115,17 +110,5 @@ final class AppendLine {
 
     private static BadRequestProblem invalid(String detail) {
         return new BadRequestProblem(ProblemType.INVALID_CONDITION, detail);
-    }
-
-    /** @throws BadRequestProblem if a value of the line is invalid */
-    AppendRequest request() {
-        if (refusal != null) {
-            throw refusal;
-        }
-        return request;
-    }
-
-    Append append(SpanContext trace) {
-        return request().append(new AppendCondition(key, since, expectedEnds), logId, trace);
     }
 }

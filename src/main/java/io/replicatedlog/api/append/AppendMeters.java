@@ -2,13 +2,11 @@ package io.replicatedlog.api.append;
 
 import static io.replicatedlog.primary.ReplicationMeters.described;
 
-import io.replicatedlog.primary.AcceptedAppend;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.Metadata;
@@ -42,18 +40,7 @@ class AppendMeters {
         return answer;
     }
 
-    /** The answer to an append, whose wait is measured from {@code startNs} on. */
-    CompletionStage<AppendAnswer> answer(AcceptedAppend accepted, AppendRequest request, long startNs) {
-        // The lambda must not refer to the messages, or a waiting request would keep them in memory.
-        int count = request.messages().size();
-        boolean isBulk = request.isBulk();
-        return accepted.outcome().thenApply(outcome -> {
-            waited(outcome.w(), System.nanoTime() - startNs);
-            return AppendAnswer.of(outcome, accepted.timestamp(), count, isBulk);
-        });
-    }
-
-    private void waited(int w, long nanos) {
+    void waited(int w, long nanos) {
         byWriteConcern
                 .computeIfAbsent(w, any -> registry.timer(DURATION, new Tag("w", Integer.toString(w))))
                 .update(Duration.ofNanos(nanos));

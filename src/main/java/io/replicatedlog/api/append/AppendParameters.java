@@ -1,17 +1,15 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.StreamNames;
-import io.replicatedlog.http.BadRequestProblem;
-import io.replicatedlog.primary.AppendStreams;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 
 /**
  * All of an append's HTTP request except its body. The platform's objects are valid only on the request's thread. A
@@ -26,6 +24,18 @@ record AppendParameters(
     static final String REDIRECT = "redirect";
     static final String IDEMPOTENCY_KEY = "Idempotency-Key";
     static final String IDEMPOTENCY_SINCE = "Idempotency-Since";
+    static final String TRACE = "traceparent";
+
+    private static final List<String> FORWARDED_HEADERS = List.of(
+            HttpHeaders.CONTENT_TYPE,
+            HttpHeaders.AUTHORIZATION,
+            HttpHeaders.IF_MATCH,
+            HttpHeaders.IF_NONE_MATCH,
+            IDEMPOTENCY_KEY,
+            IDEMPOTENCY_SINCE,
+            LogIds.HEADER,
+            TRACE,
+            "tracestate");
 
     /** Returns whether a node that is not the primary answers with a redirect. */
     boolean redirects() {
@@ -35,48 +45,22 @@ record AppendParameters(
     /** Parses the conditions. With a stream in the URL, {@code If-Match} is about the stream, not about the log. */
     AppendCondition condition() {
         return AppendCondition.parse(
-                header(headers, IDEMPOTENCY_KEY),
-                header(headers, IDEMPOTENCY_SINCE),
-                stream.isEmpty() ? header(headers, HttpHeaders.IF_MATCH) : List.of());
+                        header(headers, IDEMPOTENCY_KEY),
+                        header(headers, IDEMPOTENCY_SINCE),
+                        stream.isEmpty() ? header(headers, HttpHeaders.IF_MATCH) : List.of())
+                .in(LogIds.parse(headers.getHeaderString(LogIds.HEADER)));
     }
 
-    /** The log that the client expects; empty for any. */
-    Optional<UUID> logId() {
-        return LogIds.parse(headers.getHeaderString(LogIds.HEADER));
+    /** The path and the query of the same request to another node. */
+    String path() {
+        String query = uri.getRequestUri().getRawQuery();
+        return (stream.isEmpty() ? AppendResource.PATH : "/api/v1/streams/" + stream)
+                + (query == null ? "" : "?" + query);
     }
 
-    /**
-     * The stream and the conditions as members of an {@link AppendLine}, each after a comma.
-     *
-     * @return empty if a header is malformed, or has no such form
-     */
-    Optional<String> asMembers() {
-        StringBuilder json = new StringBuilder();
-        try {
-            AppendCondition condition = condition();
-            if (condition.expectedEnds().size() > 1 || condition.expectedEnds().contains(-1L)) {
-                return Optional.empty();
-            }
-            if (!condition.key().isEmpty()) {
-                json.append(",\"key\":").append(AppendCondition.quoted(condition.key()));
-            }
-            condition.since().ifPresent(since -> json.append(",\"since\":").append(since));
-            condition
-                    .expectedEnds()
-                    .forEach(end -> json.append(",\"expectEnd\":").append(end));
-            logId().ifPresent(id -> json.append(",\"logId\":\"").append(id).append('"'));
-        } catch (BadRequestProblem e) {
-            return Optional.empty();
-        }
-        if (!stream.isEmpty()) {
-            json.append(",\"stream\":\"").append(stream).append('"');
-        }
-        expected.ifPresent(next -> json.append(",\"expect\":{\"")
-                .append(stream)
-                .append("\":")
-                .append(next == AppendStreams.EMPTY ? "null" : next)
-                .append('}'));
-        return Optional.of(json.toString());
+    /** The headers of a request that the primary needs. */
+    static Map<String, List<String>> forwarded(HttpHeaders headers) {
+        return Forwarder.passedOn(headers, FORWARDED_HEADERS);
     }
 
     /** The parameters of an append to the log. */

@@ -1,6 +1,5 @@
 package io.replicatedlog.api.append;
 
-import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.UUID;
 
 /**
  * A request to append one or several messages.
@@ -24,10 +22,20 @@ import java.util.UUID;
  * @param messages in UTF-8, at least one
  * @param streams of the messages, and what the client expects of them
  * @param isBulk whether the messages were sent as a list
+ * @param w the write concern as the client wrote it; empty for the primary's default. {@link #quorum} checks it
  * @param timeoutMs how long the client waits, in milliseconds; empty for the node's own limit
  */
-record AppendRequest(
-        List<byte[]> messages, AppendStreams streams, boolean isBulk, WriteQuorum w, OptionalInt timeoutMs) {
+public record AppendRequest(
+        List<byte[]> messages,
+        AppendStreams streams,
+        boolean isBulk,
+        Optional<String> w,
+        OptionalInt timeoutMs,
+        AppendCondition condition) {
+
+    public AppendRequest with(AppendCondition other) {
+        return new AppendRequest(messages, streams, isBulk, w, timeoutMs, other);
+    }
 
     /**
      * The same request for one stream, whose name is in the URL.
@@ -54,31 +62,50 @@ record AppendRequest(
                         expected.isPresent() ? Map.of(stream, expected.getAsLong()) : Map.of()),
                 isBulk,
                 w,
-                timeoutMs);
+                timeoutMs,
+                condition);
     }
 
-    Append append(AppendCondition condition, Optional<UUID> logId, SpanContext trace) {
+    /**
+     * @param nodes the number of members
+     * @throws BadRequestProblem if the write concern is invalid
+     */
+    WriteQuorum quorum(NodeConfig config, int nodes) {
+        if (w.isEmpty()) { // the default may exceed the number of members, if some were removed since
+            return WriteQuorum.parse(config.defaultWriteConcern(), nodes).orElseGet(() -> new WriteQuorum(nodes));
+        }
+        return WriteQuorum.parse(w.get(), nodes)
+                .orElseThrow(() -> new BadRequestProblem(
+                        ProblemType.INVALID_WRITE_CONCERN,
+                        "\"w\" must be a whole number from 1 to " + nodes + " (the members), \"majority\" or \"all\""));
+    }
+
+    Append append(WriteQuorum quorum, Sender sender) {
         return new Append(
-                condition.key(), condition.since(), messages, streams, w, condition.expectedEnds(), logId, trace);
+                condition.key(),
+                condition.since(),
+                messages,
+                streams,
+                quorum,
+                condition.expectedEnds(),
+                condition.logId(),
+                sender.trace());
     }
 
     /** Collects what a body format decodes. Throws {@link BadRequestProblem} beyond the node's limits. Not thread-safe. */
-    static final class Builder {
+    public static final class Builder {
         private final NodeConfig config;
-        private final int nodes;
         private final List<byte[]> messages = new ArrayList<>();
 
         /** The streams of the first messages; the others have none. */
         private final List<String> streams = new ArrayList<>();
 
         private final Map<String, Long> expected = new LinkedHashMap<>();
-        private WriteQuorum w;
+        private Optional<String> w = Optional.empty();
         private OptionalInt timeoutMs = OptionalInt.empty();
 
-        /** @param nodes the number of members */
-        Builder(NodeConfig config, int nodes) {
+        public Builder(NodeConfig config) {
             this.config = config;
-            this.nodes = nodes;
         }
 
         int maxMessageBytes() {
@@ -90,7 +117,7 @@ record AppendRequest(
         }
 
         /** Adds a message in UTF-8. */
-        void add(byte[] message) {
+        public void add(byte[] message) {
             if (message.length > maxMessageBytes()) {
                 throw JsonBody.tooLarge(maxMessageBytes());
             }
@@ -108,7 +135,7 @@ record AppendRequest(
         }
 
         /** Sets the stream of all messages from this one on, unless its name is empty. */
-        void nameFrom(int first, String stream) {
+        public void nameFrom(int first, String stream) {
             while (!stream.isEmpty() && streams.size() < size()) {
                 streams.add(streams.size() < first ? "" : stream);
             }
@@ -119,15 +146,12 @@ record AppendRequest(
             expected.put(stream, offset);
         }
 
-        /** @param parsed empty if the client's value is invalid */
-        void w(Optional<WriteQuorum> parsed) {
-            w = parsed.orElseThrow(() -> new BadRequestProblem(
-                    ProblemType.INVALID_WRITE_CONCERN,
-                    "\"w\" must be a whole number from 1 to " + nodes + " (the members), \"majority\" or \"all\""));
+        public void w(String text) {
+            w = Optional.of(text);
         }
 
         /** @param parsed negative if the client's value is not a whole number */
-        void timeoutMs(long parsed) {
+        public void timeoutMs(long parsed) {
             int maxWaitMs = config.bounds().maxWaitMs();
             if (parsed < 0 || parsed > maxWaitMs) {
                 throw new BadRequestProblem(
@@ -137,7 +161,7 @@ record AppendRequest(
             timeoutMs = OptionalInt.of((int) parsed);
         }
 
-        AppendRequest build(boolean isBulk) {
+        public AppendRequest build(boolean isBulk) {
             if (messages.isEmpty()) {
                 throw new BadRequestProblem(
                         ProblemType.INVALID_MESSAGE, "The request has no messages; send at least one");
@@ -145,10 +169,8 @@ record AppendRequest(
             while (!streams.isEmpty() && streams.size() < size()) {
                 streams.add("");
             }
-            if (w == null) { // the default may exceed the number of members, if some were removed since
-                w = WriteQuorum.parse(config.defaultWriteConcern(), nodes).orElseGet(() -> new WriteQuorum(nodes));
-            }
-            return new AppendRequest(messages, new AppendStreams(streams, expected), isBulk, w, timeoutMs);
+            return new AppendRequest(
+                    messages, new AppendStreams(streams, expected), isBulk, w, timeoutMs, AppendCondition.NONE);
         }
     }
 }

@@ -27,8 +27,10 @@ import java.util.concurrent.CompletionStage;
 @RolesAllowed({Roles.WRITER, Roles.ADMIN})
 public class AppendResource {
 
+    static final String PATH = "/api/v1/append";
+
     @Inject
-    private Appends appends;
+    private SingleAppends appends;
 
     @POST
     @BodyFormats.Accepted
@@ -38,6 +40,6 @@ public class AppendResource {
     public CompletionStage<Response> append(
             @Context UriInfo uri, @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body)
             throws IOException {
-        return appends.append(AppendParameters.of(uri, headers, http), body);
+        return appends.answer(AppendParameters.of(uri, headers, http), body);
     }
 }

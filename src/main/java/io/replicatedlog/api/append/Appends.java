@@ -1,47 +1,31 @@
 package io.replicatedlog.api.append;
 
-import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.ReplicatedLogNode;
-import io.replicatedlog.api.Forwarder;
-import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.http.BadRequestProblem;
-import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.WaitingClients;
-import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.primary.AcceptedAppend;
+import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.tracing.Tracing;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import jakarta.ws.rs.core.HttpHeaders;
-import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 
-/** Appends the messages of a request if this node is the primary, or forwards the request to it. Thread-safe. */
+/** The one way of all appends, from every route, at the primary and at a secondary. Thread-safe. */
 @ApplicationScoped
 public class Appends {
 
     @Inject
     private NodeConfig config;
-
-    @Inject
-    private RequestBodies bodies;
-
-    @Inject
-    private BodyFormats formats;
 
     @Inject
     private ReplicatedLogNode node;
@@ -55,76 +39,102 @@ public class Appends {
     @Inject
     private WaitingClients clients;
 
-    CompletionStage<Response> append(AppendParameters request, InputStream body) throws IOException {
-        boolean isForwarded = request.headers().getHeaderString(Forwarder.FORWARDED) != null;
-        Client client = Client.of(request.http());
-        Optional<Members> members = node.primaryLog().members(); // empty unless this node is the primary
-        CompletionStage<Response> answered;
+    /** Reads a request's body, and decodes it. */
+    interface Decoding {
+        CompletionStage<Submission> start() throws IOException;
+    }
+
+    /** Submits what a route decodes, and answers the client. */
+    CompletionStage<Response> answer(Sender sender, Decoding decoding) throws IOException {
+        CompletionStage<Submission> decoded;
         try {
-            if (members.isPresent()) {
-                int nodes = members.get().list().size();
-                AppendCondition condition = request.condition();
-                Optional<UUID> logId = request.logId();
-                BodyFormat format = formats.of(request.headers().getMediaType());
-                UnaryOperator<String> query = request.uri().getQueryParameters()::getFirst;
-                SpanContext trace = Tracing.current(); // of this thread; the body may be read on another one
-                answered = bodies.read(body, bytes -> format.decode(bytes, query, config, nodes))
-                        .thenCompose(read ->
-                                append(read.to(request.stream(), request.expected()), condition, logId, trace, client));
-            } else {
-                answered = secondary.append(request, isForwarded, body, client);
-            }
+            decoded = decoding.start();
         } catch (BadRequestProblem e) {
-            answered = CompletableFuture.failedFuture(e);
+            decoded = CompletableFuture.failedFuture(e);
         }
-        return answered.handle((answer, failure) -> {
-            Response response = failure == null ? answer : ProblemMapper.answer(failure);
-            return isForwarded ? response : meters.answered(response); // counted by the node that the client called
+        return decoded.thenCompose(this::submit).handle((result, failure) -> {
+            Response response = failure == null ? result.response() : ProblemMapper.answer(failure);
+            // The node that the client called counts the request.
+            return sender.isForwarded() ? response : meters.answered(response);
         });
     }
 
     /**
-     * Makes an append for a request of another form.
+     * Stores the appends if this node is the primary, and forwards them otherwise.
      *
-     * @param json the body of the append
-     * @param authorization the header's values, for the primary
+     * @return never completes exceptionally
      */
-    public CompletionStage<Response> append(byte[] json, String key, List<String> authorization, Client client) {
-        Optional<Members> members = node.primaryLog().members();
-        if (members.isEmpty()) {
-            return secondary.forward(json, key, authorization, client);
+    public CompletionStage<AppendResult> submit(Submission submission) {
+        return Failure.staged(() -> {
+                    Optional<Members> members = node.primaryLog().members(); // empty unless this node is the primary
+                    return members.isPresent()
+                            ? store(submission, members.get().list().size())
+                            : secondary.forward(submission);
+                })
+                .exceptionally(AppendResult::failed);
+    }
+
+    /**
+     * The steps of an append at the primary. No stage refers to the submission, or a waiting request would keep its
+     * messages in memory.
+     *
+     * @param nodes the number of members
+     */
+    private CompletionStage<AppendResult> store(Submission submission, int nodes) {
+        // Check the write concerns. Only the primary surely knows the members.
+        List<Item> items = submission.items().stream()
+                .map(item -> item.checked(request -> request.quorum(config, nodes)))
+                .toList();
+        if (!submission.isList() && items.get(0).isRefused()) {
+            throw items.get(0).refusal();
         }
-        return append(
-                new JsonFormat()
-                        .decode(json, name -> null, config, members.get().list().size()),
-                new AppendCondition(key, OptionalLong.empty(), Set.of()),
-                Optional.empty(),
-                Tracing.current(),
-                client);
+
+        // Write the entries, in order. The intake then starts their replication and forces the disk.
+        Sender sender = submission.sender();
+        List<AcceptedAppend> accepted = new ArrayList<>();
+        List<CompletableFuture<AppendResult>> results = node.intake()
+                .take(intake -> items.stream()
+                        .map(item -> Failure.staged(() -> accept(item, sender, nodes, intake, accepted))
+                                .exceptionally(AppendResult::failed)
+                                .toCompletableFuture())
+                        .toList());
+
+        // Wait until enough nodes hold each append, or until the client disconnects.
+        CompletableFuture<AppendResult> result = submission.isList() ? listed(results, accepted) : results.get(0);
+        clients.watch(
+                sender.connection(),
+                result,
+                () -> accepted.forEach(one -> node.pending().leave(one.outcome())));
+        return result;
     }
 
-    /** The Idempotency-Key of a request; empty if it has none. */
-    public static String key(HttpHeaders headers) {
-        List<String> values = headers.getRequestHeader(AppendParameters.IDEMPOTENCY_KEY);
-        return AppendCondition.parse(values == null ? List.of() : values, List.of(), List.of())
-                .key();
-    }
-
-    private CompletionStage<Response> append(
-            AppendRequest read, AppendCondition condition, Optional<UUID> logId, SpanContext trace, Client client) {
+    private CompletionStage<AppendResult> accept(
+            Item item, Sender sender, int nodes, AppendIntake.Request intake, List<AcceptedAppend> accepted) {
+        if (item.isRefused()) {
+            throw item.refusal();
+        }
+        AppendRequest request = item.request();
         long startNs = System.nanoTime();
-        AcceptedAppend accepted = node.append(read.append(condition, logId, trace), read.timeoutMs());
-        clients.watch(client, accepted.outcome(), () -> node.pending().leave(accepted.outcome()));
-        return meters.answer(accepted, read, startNs).thenApply(answer -> response(answer, accepted));
+        AcceptedAppend one = intake.append(request.append(request.quorum(config, nodes), sender), request.timeoutMs());
+        accepted.add(one);
+        int count = request.messages().size();
+        boolean isBulk = request.isBulk();
+        return one.outcome().thenApply(outcome -> {
+            meters.waited(outcome.w(), System.nanoTime() - startNs);
+            return new AppendResult.Accepted(
+                    AppendAnswer.of(outcome, one.timestamp(), count, isBulk),
+                    one.epoch().logId().toString());
+        });
     }
 
-    private static Response response(AppendAnswer answer, AcceptedAppend accepted) {
-        Response.ResponseBuilder response = answer.satisfied() == null
-                ? Response.ok()
-                : Response.accepted().location(URI.create(answer.location()));
-        return response.type(MediaType.APPLICATION_JSON_TYPE)
-                .header(LogIds.HEADER, accepted.epoch().logId().toString())
-                .entity(answer.toBody())
-                .build();
+    private CompletableFuture<AppendResult> listed(
+            List<CompletableFuture<AppendResult>> results, List<AcceptedAppend> accepted) {
+        String logId = (accepted.isEmpty()
+                        ? node.primaryLog().logId().orElseThrow()
+                        : accepted.get(0).epoch().logId())
+                .toString();
+        return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
+                .thenApply(done -> new AppendResult.Listed(
+                        results.stream().map(CompletableFuture::join).toList(), logId));
     }
 }

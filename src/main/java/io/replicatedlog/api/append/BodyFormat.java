@@ -11,8 +11,7 @@ interface BodyFormat {
 
     /**
      * @param query returns the value of a parameter; {@code null} if it is absent
-     * @param nodes the number of members
      * @throws io.replicatedlog.http.BadRequestProblem if the body is not a valid append
      */
-    AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config, int nodes);
+    AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config);
 }

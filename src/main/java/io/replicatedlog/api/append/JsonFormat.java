@@ -6,7 +6,6 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.primary.AppendStreams;
-import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.runtime.NodeConfig;
 import jakarta.enterprise.context.Dependent;
 import jakarta.json.stream.JsonParser;
@@ -36,8 +35,8 @@ final class JsonFormat implements BodyFormat {
             "\"expect\" must be an object with the expected offset of each stream, such as {\"order-17\":5130}, or null for an empty one";
 
     @Override
-    public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config, int nodes) {
-        return decode(body, config, nodes, (name, value, parser) -> false);
+    public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config) {
+        return decode(body, config, (name, value, parser) -> false);
     }
 
     /** Reads members that are not those of an append. It may be called twice for one member. */
@@ -46,21 +45,21 @@ final class JsonFormat implements BodyFormat {
         boolean read(String name, Event value, JsonParser parser);
     }
 
-    static AppendRequest decode(byte[] body, NodeConfig config, int nodes, MoreMembers more) {
-        Builder plain = new Builder(config, nodes);
+    static AppendRequest decode(byte[] body, NodeConfig config, MoreMembers more) {
+        Builder plain = new Builder(config);
         Optional<byte[]> options = PlainMessages.read(body, plain);
         if (options.isPresent()) {
             try {
-                return read(options.get(), plain, nodes, more);
+                return read(options.get(), plain, more);
             } catch (BadRequestProblem e) {
                 // The whole body is parsed, because the message names a place in it.
             }
         }
-        return read(body, new Builder(config, nodes), nodes, more);
+        return read(body, new Builder(config), more);
     }
 
     /** @param request has the list of {@link PlainMessages}, or is empty */
-    private static AppendRequest read(byte[] body, Builder request, int nodes, MoreMembers more) {
+    private static AppendRequest read(byte[] body, Builder request, MoreMembers more) {
         List<String> forms = new ArrayList<>(request.size() == 0 ? List.of() : List.of("messages"));
         MessageFields fields = new MessageFields(request.maxMessageBytes(), MEMBERS);
         JsonBody.parse(body, (name, value, parser) -> {
@@ -77,11 +76,7 @@ final class JsonFormat implements BodyFormat {
                 case "entries" -> readEntries(first, parser, request);
                 case "expect" -> readExpected(value, parser, request);
                 case "timeoutMs" -> request.timeoutMs(JsonBody.number(value, parser, Integer.MAX_VALUE));
-                case "w" ->
-                    request.w(
-                            value == Event.VALUE_STRING
-                                    ? WriteQuorum.named(parser.getString(), nodes)
-                                    : WriteQuorum.of(JsonBody.number(value, parser, nodes), nodes));
+                case "w" -> request.w(writeConcern(value, parser));
                 default -> {
                     if (!more.read(name, value, parser)) {
                         fields.read(name, value, parser);
@@ -106,6 +101,13 @@ final class JsonFormat implements BodyFormat {
         }
         request.nameFrom(0, fields.stream());
         return request.build(fields.message() == null);
+    }
+
+    /** A number in quotes is invalid, like any other value but a number or a name. */
+    private static String writeConcern(Event value, JsonParser parser) {
+        String text = value == Event.VALUE_STRING || value == Event.VALUE_NUMBER ? parser.getString() : "";
+        JsonBody.skip(value, parser);
+        return value == Event.VALUE_NUMBER || "majority".equals(text) || "all".equals(text) ? text : "";
     }
 
     /** The first event in a list, which is its end if the list is empty. */

@@ -4,7 +4,6 @@ import io.replicatedlog.api.Reads;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.runtime.NodeConfig;
 import jakarta.enterprise.context.Dependent;
 import jakarta.json.stream.JsonParser.Event;
@@ -26,10 +25,10 @@ final class LinesFormat implements BodyFormat {
     private static final String MEMBERS = "a line has one \"message\"; send \"w\" and \"timeoutMs\" in the query";
 
     @Override
-    public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config, int nodes) {
-        AppendRequest.Builder request = new AppendRequest.Builder(config, nodes);
+    public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config) {
+        AppendRequest.Builder request = new AppendRequest.Builder(config);
         if (query.apply("w") != null) {
-            request.w(WriteQuorum.parse(query.apply("w"), nodes));
+            request.w(query.apply("w"));
         }
         String timeoutMs = query.apply("timeoutMs");
         if (timeoutMs != null) {

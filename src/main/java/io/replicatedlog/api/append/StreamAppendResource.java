@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 public class StreamAppendResource {
 
     @Inject
-    private Appends appends;
+    private SingleAppends appends;
 
     @POST
     @Path("/{name}")
@@ -50,6 +50,6 @@ public class StreamAppendResource {
             @Context HttpServletRequest http,
             InputStream body)
             throws IOException {
-        return appends.append(AppendParameters.of(uri, headers, http, name), body);
+        return appends.answer(AppendParameters.of(uri, headers, http, name), body);
     }
 }

@@ -77,8 +77,9 @@ public class WarmUp {
         if (node == null) {
             throw new BadRequestProblem(ProblemType.NOT_FOUND, "This path exists only while the node warms up");
         }
-        return bodies.read(body, bytes -> new JsonFormat().decode(bytes, name -> null, configured.get(), 1))
-                .thenCompose(read -> node.append(Append.of(read.messages(), read.w()), read.timeoutMs())
+        return bodies.read(body, bytes -> new JsonFormat().decode(bytes, name -> null, configured.get()))
+                .thenCompose(read -> node.append(
+                                Append.of(read.messages(), read.quorum(configured.get(), 1)), read.timeoutMs())
                         .outcome())
                 .thenApply(outcome -> Response.ok(
                                 AppendAnswer.of(outcome, 0, 1, false).toBody())

@@ -7,8 +7,8 @@ import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.election.Leadership;
+import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
-import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
@@ -22,7 +22,6 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;
-import jakarta.ws.rs.core.Response;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
@@ -112,14 +111,14 @@ public class AppendForwarder {
                 Math.max(config.bounds().maxRequestBytes(), Runtime.getRuntime().maxMemory() / 4);
         heap = new Semaphore((int) Math.min(heapBytes, Integer.MAX_VALUE));
         gathered = new ForwardBatcher(
-                (kind, lines) -> send(
+                (kind, lines) -> send(new ForwardedRequest(
                         "/api/v1/appends",
                         Map.of(
                                 HttpHeaders.CONTENT_TYPE,
                                 List.of(JsonBody.ND_JSON),
                                 HttpHeaders.AUTHORIZATION,
                                 kind.authorization()),
-                        lines),
+                        lines)),
                 threads.answers(),
                 Math.min(MAX_SHARED_MESSAGES, config.bounds().maxBatchEntries()),
                 config.bounds().maxRequestBytes(),
@@ -146,36 +145,35 @@ public class AppendForwarder {
      * Forwards an append to the primary. The request is cancelled if another node becomes primary or the client
      * disconnects.
      *
-     * @param path and query of the request
-     * @param headers that the primary needs, with their values
      * @param shared the same append for a request with others; empty if it must be sent alone
+     * @return fails with a {@link BadRequestProblem} if the primary does not answer
+     * @throws BadRequestProblem beyond this node's limits
      */
-    public CompletionStage<Response> append(
-            String path, Map<String, List<String>> headers, byte[] body, Optional<SharedAppend> shared, Client from) {
-        Supplier<CompletableFuture<Answer>> alone = () -> send(path, headers, body);
+    public CompletionStage<Answer> append(ForwardedRequest request, Optional<SharedAppend> shared, Client from) {
+        Supplier<CompletableFuture<Answer>> alone = () -> send(request);
+        int bytes = request.body().length;
         return shared.isPresent()
-                ? append(from, body.length + shared.get().line().length, () -> gathered.append(shared.get(), alone))
-                : append(from, body.length, alone);
+                ? append(from, bytes + shared.get().line().length, () -> gathered.append(shared.get(), alone))
+                : append(from, bytes, alone);
     }
 
-    private CompletionStage<Response> append(Client from, int bytes, Supplier<CompletableFuture<Answer>> send) {
+    private CompletionStage<Answer> append(Client from, int bytes, Supplier<CompletableFuture<Answer>> send) {
         if (shutdown.isStopping()) {
             throw Shutdown.refusal();
         }
         if (!places.tryAcquire()) {
-            return CompletableFuture.completedFuture(
-                    Problem.response(
-                            ProblemType.TOO_MANY_WAITING,
-                            config.bounds().maxForwarded()
-                                    + " appends are being forwarded to the primary, the limit of this node (replicatedlog.max-forwarded);"
-                                    + " send this one to the primary itself (GET /api/v1/cluster names it), or try again later"));
+            throw new BadRequestProblem(
+                    ProblemType.TOO_MANY_WAITING,
+                    config.bounds().maxForwarded()
+                            + " appends are being forwarded to the primary, the limit of this node (replicatedlog.max-forwarded);"
+                            + " send this one to the primary itself (GET /api/v1/cluster names it), or try again later");
         }
         if (!heap.tryAcquire(bytes)) {
             places.release();
-            return CompletableFuture.completedFuture(Problem.response(
+            throw new BadRequestProblem(
                     ProblemType.OVERLOADED,
                     "This node has no free memory to forward appends; send this one to the primary itself"
-                            + " (GET /api/v1/cluster names it), or try again later"));
+                            + " (GET /api/v1/cluster names it), or try again later");
         }
         forwarded.inc();
         return holding(() -> giveBack(bytes), () -> {
@@ -183,7 +181,9 @@ public class AppendForwarder {
                     clients.watch(from, answer, () -> answer.cancel(true));
                     return answer;
                 })
-                .handle((done, failure) -> Forwarder.response("The primary", IF_UNANSWERED, done, failure));
+                .exceptionally(failure -> {
+                    throw Forwarder.unanswered("The primary", IF_UNANSWERED, failure);
+                });
     }
 
     /**
@@ -211,7 +211,7 @@ public class AppendForwarder {
      * Sends an append to the current primary. The request is cancelled if another node becomes primary, or if the
      * returned answer is cancelled.
      */
-    private CompletableFuture<Answer> send(String path, Map<String, List<String>> headers, byte[] body) {
+    private CompletableFuture<Answer> send(ForwardedRequest request) {
         Optional<URI> leader = leadership.primary().map(Member::url).filter(url -> !url.equals(config.url()));
         if (leader.isEmpty() || hasGivenUp) {
             return CompletableFuture.failedFuture(
@@ -219,7 +219,12 @@ public class AppendForwarder {
         }
         URI primary = leader.get();
         CompletableFuture<Answer> answer = forwarder.send(
-                primary, "POST", path, headers, body, config.bounds().maxWaitMs() + MARGIN_MS);
+                primary,
+                "POST",
+                request.path(),
+                request.headers(),
+                request.body(),
+                config.bounds().maxWaitMs() + MARGIN_MS);
         Set<CompletableFuture<?>> toPrimary = underWay.computeIfAbsent(primary, any -> ConcurrentHashMap.newKeySet());
         toPrimary.add(answer);
         answer.whenComplete((done, failure) -> toPrimary.remove(answer));

@@ -5,12 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.http.Problem;
-import jakarta.json.Json;
 import jakarta.json.JsonObject;
-import jakarta.json.JsonReader;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
-import java.io.StringReader;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -27,10 +24,7 @@ final class LineAnswer {
         if (line.startsWith("{\"offset\":") && !line.contains("satisfied")) { // as nearly all: needs no parser
             return new Answer(200, headers, line.getBytes(UTF_8));
         }
-        JsonObject json;
-        try (JsonReader reader = Json.createReader(new StringReader(line))) {
-            json = reader.readObject();
-        }
+        JsonObject json = Problem.json(line);
         int status = json.containsKey("offset") ? 202 : json.getInt("status");
         if (status == 202) {
             long last = json.getJsonNumber("offset").longValueExact() + json.getInt("count", 1) - 1;

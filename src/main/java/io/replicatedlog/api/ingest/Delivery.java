@@ -1,29 +1,16 @@
 package io.replicatedlog.api.ingest;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.replicatedlog.api.LogIds;
-import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.append.AppendResult;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Scheduler;
-import jakarta.json.Json;
-import jakarta.json.JsonObject;
-import jakarta.json.JsonReader;
-import jakarta.json.JsonReaderFactory;
-import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.core.Response;
-import java.io.StringReader;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 
 /**
  * Makes the appends of one request, one after the other. Some senders never repeat a request, so an append is repeated here
@@ -35,21 +22,20 @@ final class Delivery {
     static final long PATIENCE_MS = 8_000;
 
     private static final long PAUSE_MS = 100;
-    private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
 
-    private static final Set<String> OF_A_FAIL_OVER =
-            Set.of(ProblemType.READ_ONLY.uri(), ProblemType.PRIMARY_UNKNOWN.uri(), ProblemType.OUTCOME_UNKNOWN.uri());
+    private static final Set<ProblemType> OF_A_FAIL_OVER =
+            Set.of(ProblemType.READ_ONLY, ProblemType.PRIMARY_UNKNOWN, ProblemType.OUTCOME_UNKNOWN);
 
-    private final List<byte[]> bodies;
-    private final BiFunction<byte[], Integer, CompletionStage<Response>> append;
+    private final int parts;
+    private final IntFunction<CompletionStage<AppendResult>> append;
     private final Scheduler scheduler;
     private final Clock clock;
     private final Shutdown shutdown;
-    private final CompletableFuture<Response> answer = new CompletableFuture<>();
+    private final CompletableFuture<AppendResult> result = new CompletableFuture<>();
 
     private int done;
     private int events;
-    private JsonObject first;
+    private AppendAnswer first;
 
     /** The time of the first failure of the present append; the highest number before it. */
     private long failedMs = Long.MAX_VALUE;
@@ -57,29 +43,27 @@ final class Delivery {
     /** True if an attempt whose answer was lost may have stored events. */
     private boolean isInDoubt;
 
-    /** @param append makes the append with this body and number */
+    /**
+     * @param parts at least one
+     * @param append makes the append with this number
+     */
     Delivery(
-            List<byte[]> bodies,
-            BiFunction<byte[], Integer, CompletionStage<Response>> append,
+            int parts,
+            IntFunction<CompletionStage<AppendResult>> append,
             Scheduler scheduler,
             Clock clock,
             Shutdown shutdown) {
-        this.bodies = bodies;
+        this.parts = parts;
         this.append = append;
         this.scheduler = scheduler;
         this.clock = clock;
         this.shutdown = shutdown;
     }
 
-    /** @return one answer for all appends */
-    CompletionStage<Response> start() {
-        if (bodies.isEmpty()) {
-            answer.complete(Response.ok("{\"count\":0}", MediaType.APPLICATION_JSON_TYPE)
-                    .build());
-        } else {
-            sendWhen(CompletableFuture.completedFuture(null));
-        }
-        return answer;
+    /** @return one result for all appends */
+    CompletionStage<AppendResult> start() {
+        sendWhen(CompletableFuture.completedFuture(null));
+        return result;
     }
 
     /** A stop ends the pause, and counts as the answer to the append. */
@@ -90,64 +74,55 @@ final class Delivery {
     }
 
     private void sendWhen(CompletionStage<Void> due) {
-        due.thenCompose(now -> append.apply(bodies.get(done), done))
-                .exceptionally(ProblemMapper::answer)
+        due.thenCompose(now -> append.apply(done))
+                .exceptionally(AppendResult::failed)
                 .thenAccept(this::answered)
                 .exceptionally(failure -> {
-                    answer.completeExceptionally(failure);
+                    result.completeExceptionally(failure);
                     return null;
                 });
     }
 
-    private void answered(Response response) {
-        JsonObject json = json(response.getEntity());
-        if (response.getStatus() == Response.Status.OK.getStatusCode()) {
-            stored(json, response);
-            return;
-        }
-        boolean isLate = response.getStatus() == Response.Status.ACCEPTED.getStatusCode();
-        isInDoubt |= isLate || "unknown".equals(json.getString("appended", ""));
-        failedMs = Math.min(failedMs, clock.nowMs());
-        boolean mayPass = OF_A_FAIL_OVER.contains(json.getString("type", ""))
-                || ProblemType.STOPPING.uri().equals(json.getString("type", ""))
-                        && response.getEntity() instanceof ShortBody;
-        if (mayPass && clock.nowMs() - failedMs < PATIENCE_MS) {
-            sendAfter(PAUSE_MS);
-        } else if ((done > 0 || isInDoubt) && !ProblemType.KEY_REUSED.uri().equals(json.getString("type", ""))) {
-            answer.complete(Problem.response(
-                    ProblemType.OUTCOME_UNKNOWN,
-                    events + " events are stored, and more may be: "
-                            + json.getString("detail", "too few nodes have stored them in time")));
+    private void answered(AppendResult one) {
+        if (one instanceof AppendResult.Failed failed) {
+            failed(failed.problem());
+        } else if (one instanceof AppendResult.Accepted accepted
+                && accepted.answer().satisfied() == null) {
+            stored(accepted);
         } else {
-            answer.complete(response);
+            endInDoubt("too few nodes have stored them in time");
         }
     }
 
-    private void stored(JsonObject json, Response response) {
-        first = done == 0 ? json : first;
-        events += json.getInt("count");
+    private void failed(Problem problem) {
+        isInDoubt |= problem.appended() == Problem.Appended.UNKNOWN;
+        failedMs = Math.min(failedMs, clock.nowMs());
+        boolean mayPass = OF_A_FAIL_OVER.contains(problem.type())
+                || problem.type() == ProblemType.STOPPING && !shutdown.isStopping();
+        if (mayPass && clock.nowMs() - failedMs < PATIENCE_MS) {
+            sendAfter(PAUSE_MS);
+        } else if ((done > 0 || isInDoubt) && problem.type() != ProblemType.KEY_REUSED) {
+            endInDoubt(problem.detail());
+        } else {
+            result.complete(new AppendResult.Failed(problem));
+        }
+    }
+
+    private void endInDoubt(String why) {
+        result.complete(new AppendResult.Failed(
+                Problem.of(ProblemType.OUTCOME_UNKNOWN, events + " events are stored, and more may be: " + why)));
+    }
+
+    private void stored(AppendResult.Accepted accepted) {
+        AppendAnswer last = accepted.answer();
+        first = done == 0 ? last : first;
+        events += last.count();
         failedMs = Long.MAX_VALUE;
-        if (++done < bodies.size()) {
+        if (++done < parts) {
             sendAfter(0); // not on a thread that answers clients
             return;
         }
-        AppendAnswer all = new AppendAnswer(
-                first.getJsonNumber("offset").longValue(),
-                first.getJsonNumber("timestamp").longValue(),
-                events,
-                json.getInt("w"),
-                json.getInt("acks"),
-                null);
-        answer.complete(Response.ok(all.toBody(), MediaType.APPLICATION_JSON_TYPE)
-                .header(LogIds.HEADER, response.getHeaderString(LogIds.HEADER))
-                .build());
-    }
-
-    /** The body of this node's response, or of a forwarded one; empty if it is not a JSON object. */
-    static JsonObject json(Object entity) {
-        String text = entity instanceof ShortBody body ? new String(body.bytes(), UTF_8) : String.valueOf(entity);
-        try (JsonReader reader = READERS.createReader(new StringReader(text.startsWith("{") ? text : "{}"))) {
-            return reader.readObject();
-        }
+        AppendAnswer all = new AppendAnswer(first.offset(), first.timestamp(), events, last.w(), last.acks(), null);
+        result.complete(new AppendResult.Accepted(all, accepted.logId()));
     }
 }

@@ -18,7 +18,7 @@ final class Events implements JsonEvents.Sink {
     /** The limit of all entries of a request that repeat something: headers, or the resource of OTLP. */
     static final int MAX_WRITTEN_BYTES = 64 << 20;
 
-    private final AppendBodies appends;
+    private final EventParts appends;
     private final boolean keepsInvalid;
     private final Optional<Map<String, String>> headers;
     private final LongConsumer heap;
@@ -41,7 +41,7 @@ final class Events implements JsonEvents.Sink {
      * @param headers stored beside each event; empty if an entry is the event alone
      * @param heap reserves bytes until the request is answered
      */
-    Events(AppendBodies appends, boolean keepsInvalid, Optional<Map<String, String>> headers, LongConsumer heap) {
+    Events(EventParts appends, boolean keepsInvalid, Optional<Map<String, String>> headers, LongConsumer heap) {
         this.appends = appends;
         this.keepsInvalid = keepsInvalid;
         this.headers = headers;

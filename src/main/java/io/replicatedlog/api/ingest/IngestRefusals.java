@@ -1,7 +1,10 @@
 package io.replicatedlog.api.ingest;
 
 import static io.replicatedlog.primary.ReplicationMeters.described;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.runtime.OnceAMinute;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -54,7 +57,7 @@ public class IngestRefusals implements ContainerResponseFilter {
         }
         boolean isOtlp = request.getUriInfo().getPath().matches(OTLP_PATH);
         int status = isOtlp ? forOtlp(response.getStatus()) : forSenders(response.getStatus(), isWebhook(request));
-        JsonObject problem = Delivery.json(response.getEntity());
+        JsonObject problem = json(response.getEntity());
         if (status != response.getStatus()) {
             response.setStatus(status);
             response.setEntity(Json.createObjectBuilder(problem)
@@ -77,6 +80,12 @@ public class IngestRefusals implements ContainerResponseFilter {
             LOG.warning("Refused events for " + what.substring(0, Math.min(what.length(), MAX_LOGGED_CHARS))
                     + " (logged once a minute; replicatedlog_ingest_refused_total counts all)");
         }
+    }
+
+    /** The JSON object in the body of a response; empty if it has none. */
+    static JsonObject json(Object entity) {
+        return Problem.json(
+                entity instanceof ShortBody body ? new String(body.bytes(), UTF_8) : String.valueOf(entity));
     }
 
     private static boolean isWebhook(ContainerRequestContext request) {

@@ -6,7 +6,13 @@ import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
+import io.replicatedlog.api.append.AppendCondition;
+import io.replicatedlog.api.append.AppendJson;
+import io.replicatedlog.api.append.AppendRequest;
+import io.replicatedlog.api.append.AppendResult;
 import io.replicatedlog.api.append.Appends;
+import io.replicatedlog.api.append.Sender;
+import io.replicatedlog.api.append.Submission;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.BodyReader;
 import io.replicatedlog.http.JsonBody;
@@ -15,7 +21,6 @@ import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.http.Shutdown;
-import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.NodeConfig;
@@ -44,12 +49,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.IntFunction;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -117,7 +122,20 @@ public class IngestResource {
     }
 
     /** The events of a body. */
-    private record Decoded(List<byte[]> appends, Optional<String> id, Events.Invalid invalid) {}
+    private record Decoded(List<EventParts.Part> parts, Optional<String> id, Events.Invalid invalid) {}
+
+    /** The stream and the options that all appends of a request have. */
+    private record Target(String stream, Optional<String> w, Optional<Long> timeoutMs) {
+
+        AppendRequest append(List<byte[]> messages, NodeConfig config) {
+            AppendRequest.Builder append = new AppendRequest.Builder(config);
+            messages.forEach(append::add);
+            append.nameFrom(0, stream);
+            w.ifPresent(append::w);
+            timeoutMs.ifPresent(append::timeoutMs);
+            return append.build(true);
+        }
+    }
 
     /** The parts of a request that all formats share. */
     private record Request(String stream, UriInfo uri, HttpHeaders headers, HttpServletRequest http, InputStream body) {
@@ -214,44 +232,46 @@ public class IngestResource {
     private CompletionStage<Response> store(
             Request request, Decoder decoder, BiFunction<Response, Events.Invalid, Response> success) {
         HttpHeaders headers = request.headers();
-        String key = Appends.key(headers);
-        Optional<String> sender = SENDER_IDS.stream()
+        String key = AppendCondition.keyOf(headers);
+        Optional<String> senderId = SENDER_IDS.stream()
                 .flatMap(header -> Stream.ofNullable(headers.getHeaderString(header)))
                 .filter(id -> !id.isBlank())
                 .findFirst();
-        List<String> authorization =
-                List.copyOf(Objects.requireNonNullElse(headers.getRequestHeader(HttpHeaders.AUTHORIZATION), List.of()));
-        Client client = Client.of(request.http());
+        Sender sender = Sender.of(headers, request.http());
+        Target target = target(request);
         BodyReader.Lease heap = bodies.lease();
-        return Failure.staged(() -> decode(request, decoder, heap))
+        return Failure.staged(() -> decode(request, target, decoder, heap))
                 .thenCompose(decoded -> {
-                    String first = key.isEmpty() ? key(request.stream(), sender.or(decoded::id)) : key;
-                    return new Delivery(
-                                    decoded.appends(),
-                                    (json, part) -> appends.append(
-                                            json,
-                                            part == 0 ? first : digest(first + '\0' + part),
-                                            authorization,
-                                            client),
-                                    threads,
-                                    Clock.SYSTEM,
-                                    shutdown)
-                            .start()
-                            .thenApply(answer -> {
-                                if (answer.getStatus() != Response.Status.OK.getStatusCode()) {
-                                    return answer;
-                                }
-                                meters.count(decoded.invalid());
-                                return success.apply(answer, decoded.invalid());
-                            });
+                    String first = key.isEmpty() ? key(target.stream(), senderId.or(decoded::id)) : key;
+                    return deliver(decoded.parts(), first, target, sender).thenApply(answer -> {
+                        if (answer.getStatus() != Response.Status.OK.getStatusCode()) {
+                            return answer;
+                        }
+                        meters.count(decoded.invalid());
+                        return success.apply(answer, decoded.invalid());
+                    });
                 })
                 .whenComplete((answer, failure) -> heap.release())
                 .exceptionally(ProblemMapper::answer);
     }
 
-    private CompletionStage<Decoded> decode(Request request, Decoder decoder, BodyReader.Lease heap) {
-        String members =
-                ",\"stream\":\"" + request.stream() + '"' + options(request.query(W), request.query(TIMEOUT_MS));
+    /** @param key of the first part; the keys of the others derive from it */
+    private CompletionStage<Response> deliver(List<EventParts.Part> parts, String key, Target target, Sender sender) {
+        if (parts.isEmpty()) {
+            return CompletableFuture.completedFuture(Response.ok("{\"count\":0}", MediaType.APPLICATION_JSON_TYPE)
+                    .build());
+        }
+        IntFunction<CompletionStage<AppendResult>> append = part -> appends.submit(Submission.of(
+                sender,
+                target.append(parts.get(part).messages(), config)
+                        .with(AppendCondition.ofKey(part == 0 ? key : digest(key + '\0' + part)))));
+        return new Delivery(parts.size(), append, threads, Clock.SYSTEM, shutdown)
+                .start()
+                .thenApply(AppendResult::response);
+    }
+
+    private CompletionStage<Decoded> decode(Request request, Target target, Decoder decoder, BodyReader.Lease heap) {
+        int frameBytes = AppendJson.body(target.append(List.of(new byte[0]), config)).length - "\"\"".length();
         boolean keepsInvalid = keepsInvalid(request);
         Optional<Map<String, String>> kept = Optional.ofNullable(request.query(HEADERS))
                 .map(names -> KeptHeaders.of(names, request.headers()::getRequestHeader));
@@ -259,7 +279,7 @@ public class IngestResource {
         try {
             return bodies.read(request.body(), MAX_BYTES, bytes -> {
                 LongConsumer reserve = more -> heap.add(more, bytes.length);
-                AppendBodies collected = new AppendBodies(config.bounds(), members, reserve);
+                EventParts collected = new EventParts(config.bounds(), frameBytes, reserve);
                 Events events = new Events(collected, keepsInvalid, kept, reserve);
                 Optional<String> id = decoder.decode(bytes, events, reserve);
                 return new Decoded(collected.finish(), id, events.invalid());
@@ -270,7 +290,7 @@ public class IngestResource {
     }
 
     private static Response withCounts(Response stored, Events.Invalid invalid) {
-        String json = Json.createObjectBuilder(Delivery.json(stored.getEntity()))
+        String json = Json.createObjectBuilder(IngestRefusals.json(stored.getEntity()))
                 .add("keptAsText", invalid.keptAsText())
                 .add("shortened", invalid.shortened())
                 .build()
@@ -280,16 +300,18 @@ public class IngestResource {
                 .build();
     }
 
-    /** The primary checks the values. */
-    private static String options(String w, String timeoutMs) {
+    /** The primary compares {@code w} with the number of members. */
+    private static Target target(Request request) {
+        String w = request.query(W);
         if (w != null && !w.matches("[1-9][0-9]{0,8}|majority|all")) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_WRITE_CONCERN, "\"w\" must be a number of nodes, \"majority\" or \"all\"");
         }
-        String concern = w == null ? "" : ",\"w\":" + (Character.isDigit(w.charAt(0)) ? w : '"' + w + '"');
-        return timeoutMs == null
-                ? concern
-                : concern + ",\"timeoutMs\":" + Query.number("timeoutMs", timeoutMs, 0, 0, Integer.MAX_VALUE);
+        return new Target(
+                request.stream(),
+                Optional.ofNullable(w),
+                Optional.ofNullable(request.query(TIMEOUT_MS))
+                        .map(text -> Query.number(TIMEOUT_MS, text, 0, 0, Integer.MAX_VALUE)));
     }
 
     /** Never made from the body alone: equal log lines are different events. */

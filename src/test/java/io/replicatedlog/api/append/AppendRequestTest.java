@@ -34,21 +34,21 @@ class AppendRequestTest {
 
     @Test
     void shouldUseTheDefaultsForAMessageWithoutOptions() {
-        AppendRequest request = parse("{\"message\":\"hello\"}");
+        Checked read = parse("{\"message\":\"hello\"}");
 
-        assertThat(texts(request)).containsExactly("hello");
-        assertThat(request.isBulk()).isFalse();
-        assertThat(request.w()).isEqualTo(WriteQuorum.majority(3));
-        assertThat(request.timeoutMs()).isEmpty();
+        assertThat(texts(read)).containsExactly("hello");
+        assertThat(read.request().isBulk()).isFalse();
+        assertThat(read.w()).isEqualTo(WriteQuorum.majority(3));
+        assertThat(read.request().timeoutMs()).isEmpty();
     }
 
     @Test
     void shouldReadAllOptions() {
-        AppendRequest request = parse(" {\"timeoutMs\":3000,\r\n\t\"w\":3,\"message\":\"hello\"} \n");
+        Checked read = parse(" {\"timeoutMs\":3000,\r\n\t\"w\":3,\"message\":\"hello\"} \n");
 
-        assertThat(texts(request)).containsExactly("hello");
-        assertThat(request.w()).isEqualTo(new WriteQuorum(3));
-        assertThat(request.timeoutMs()).hasValue(3_000);
+        assertThat(texts(read)).containsExactly("hello");
+        assertThat(read.w()).isEqualTo(new WriteQuorum(3));
+        assertThat(read.request().timeoutMs()).hasValue(3_000);
     }
 
     @ParameterizedTest
@@ -125,7 +125,9 @@ class AppendRequestTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 3_000, Requests.MAX_WAIT_MS})
     void shouldAcceptATimeoutWithinItsBounds(int timeoutMs) {
-        assertThat(parse("{\"message\":\"a\",\"timeoutMs\":" + timeoutMs + "}").timeoutMs())
+        assertThat(parse("{\"message\":\"a\",\"timeoutMs\":" + timeoutMs + "}")
+                        .request()
+                        .timeoutMs())
                 .hasValue(timeoutMs);
     }
 
@@ -240,12 +242,12 @@ class AppendRequestTest {
 
     @Test
     void shouldAcceptSeveralMessages() {
-        AppendRequest request = parse("{\"w\":3,\"messages\":[\"a\",\"\",\"gr\u00fc\u00df\"]}");
+        Checked read = parse("{\"w\":3,\"messages\":[\"a\",\"\",\"gr\u00fc\u00df\"]}");
 
-        assertThat(texts(request)).containsExactly("a", "", "gr\u00fc\u00df");
-        assertThat(request.isBulk()).isTrue();
-        assertThat(request.w()).isEqualTo(new WriteQuorum(3));
-        assertThat(parse("{\"messages\":[\"one\"]}").isBulk()).isTrue();
+        assertThat(texts(read)).containsExactly("a", "", "gr\u00fc\u00df");
+        assertThat(read.request().isBulk()).isTrue();
+        assertThat(read.w()).isEqualTo(new WriteQuorum(3));
+        assertThat(parse("{\"messages\":[\"one\"]}").request().isBulk()).isTrue();
     }
 
     @ParameterizedTest
@@ -268,12 +270,12 @@ class AppendRequestTest {
 
     @Test
     void shouldAcceptAMessageOnEachLine() {
-        AppendRequest request = lines("\"a\"\n{\"message\":\"b\"}\r\n\n \t\n  \"c\\nd\"", "3", "30");
+        Checked read = lines("\"a\"\n{\"message\":\"b\"}\r\n\n \t\n  \"c\\nd\"", "3", "30");
 
-        assertThat(texts(request)).containsExactly("a", "b", "c\nd");
-        assertThat(request.isBulk()).isTrue();
-        assertThat(request.w()).isEqualTo(new WriteQuorum(3));
-        assertThat(request.timeoutMs()).hasValue(30);
+        assertThat(texts(read)).containsExactly("a", "b", "c\nd");
+        assertThat(read.request().isBulk()).isTrue();
+        assertThat(read.w()).isEqualTo(new WriteQuorum(3));
+        assertThat(read.request().timeoutMs()).hasValue(30);
         assertThat(lines("\"a\"\n", "all", null).w()).isEqualTo(new WriteQuorum(3));
         assertThat(lines("\"a\"\n", null, null).w()).isEqualTo(WriteQuorum.majority(3));
     }
@@ -332,8 +334,8 @@ class AppendRequestTest {
     void shouldAcceptTheExamplesOfTheDescription() {
         assertThat(examples("application~1json"))
                 .isNotEmpty()
-                .allSatisfy(
-                        body -> assertThat(parse(body.toString()).messages()).isNotEmpty());
+                .allSatisfy(body ->
+                        assertThat(parse(body.toString()).request().messages()).isNotEmpty());
         assertThat(examples("application~1x-ndjson"))
                 .isNotEmpty()
                 .allSatisfy(body -> assertThat(texts(lines(((JsonString) body).getString(), null, null)))
@@ -344,18 +346,21 @@ class AppendRequestTest {
     void shouldNameTheStreamOfEachMessage() {
         assertThat(parse(
                                 "{\"entries\":[{\"message\":\"1\"},{\"messages\":[\"2\",\"3\"],\"stream\":\"a\"},{\"message\":\"4\"}]}")
+                        .request()
                         .streams()
                         .names())
                 .containsExactly("", "a", "a", "");
         assertThat(parse("{\"messages\":[\"1\",\"2\"],\"stream\":\"a\"}")
+                        .request()
                         .streams()
                         .names())
                 .containsExactly("a", "a");
         assertThat(lines("\"1\"\n{\"stream\":\"a\",\"message\":\"2\"}\n\"3\"", null, null)
+                        .request()
                         .streams()
                         .names())
                 .containsExactly("", "a", "");
-        assertThat(parse("{\"message\":\"1\"}").streams().names()).isEmpty();
+        assertThat(parse("{\"message\":\"1\"}").request().streams().names()).isEmpty();
     }
 
     @Test
@@ -377,12 +382,20 @@ class AppendRequestTest {
                 .toList();
     }
 
-    private static AppendRequest json(byte[] body, NodeConfig config, int nodes) {
-        return new JsonFormat().decode(body, name -> null, config, nodes);
+    /** A request, and its write concern as the primary finds it. */
+    private record Checked(AppendRequest request, WriteQuorum w) {
+        Checked(AppendRequest request, NodeConfig config, int nodes) {
+            this(request, request.quorum(config, nodes));
+        }
     }
 
-    private static AppendRequest lines(byte[] body, String w, String timeoutMs, NodeConfig config, int nodes) {
-        return new LinesFormat().decode(body, name -> name.equals("w") ? w : timeoutMs, config, nodes);
+    private static Checked json(byte[] body, NodeConfig config, int nodes) {
+        return new Checked(new JsonFormat().decode(body, name -> null, config), config, nodes);
+    }
+
+    private static Checked lines(byte[] body, String w, String timeoutMs, NodeConfig config, int nodes) {
+        return new Checked(
+                new LinesFormat().decode(body, name -> name.equals("w") ? w : timeoutMs, config), config, nodes);
     }
 
     private static NodeConfig config(String defaultWriteConcern) {
@@ -391,12 +404,12 @@ class AppendRequestTest {
         return new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), 1 << 30, type -> false).read();
     }
 
-    private static AppendRequest lines(String body, String w, String timeoutMs) {
+    private static Checked lines(String body, String w, String timeoutMs) {
         return lines(utf8(body), w, timeoutMs, CONFIG, NODES);
     }
 
-    private static List<String> texts(AppendRequest request) {
-        return request.messages().stream()
+    private static List<String> texts(Checked checked) {
+        return checked.request().messages().stream()
                 .map(message -> new String(message, UTF_8))
                 .toList();
     }
@@ -405,7 +418,7 @@ class AppendRequestTest {
         return texts(parse("{\"message\":" + json + "}")).get(0);
     }
 
-    private static AppendRequest parse(String body) {
+    private static Checked parse(String body) {
         return json(utf8(body), CONFIG, NODES);
     }
 

@@ -65,17 +65,16 @@ public class EchoResource {
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> echoLater(InputStream body) throws IOException {
         return bodies.read(body, this::request)
-                .thenApplyAsync(EchoResource::answer, executor)
+                .thenApplyAsync(this::answer, executor)
                 .exceptionally(ProblemMapper::answer);
     }
 
     private AppendRequest request(byte[] body) {
-        return new JsonFormat()
-                .decode(body, name -> null, config, config.members().size());
+        return new JsonFormat().decode(body, name -> null, config);
     }
 
-    private static Response answer(AppendRequest request) {
-        int nodes = request.w().nodes();
+    private Response answer(AppendRequest request) {
+        int nodes = request.quorum(config, config.members().size()).nodes();
         int count = request.messages().size();
         AppendAnswer answer = AppendAnswer.of(
                 new Outcome(count - 1, nodes, nodes, true), System.currentTimeMillis(), count, request.isBulk());

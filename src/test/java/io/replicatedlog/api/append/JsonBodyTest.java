@@ -81,7 +81,7 @@ class JsonBodyTest {
     }
 
     private static void refusesInEachRequest(ProblemType type, byte[] body) {
-        refuses(type, () -> new JsonFormat().decode(body, name -> null, CONFIG, 3));
+        refuses(type, () -> new JsonFormat().decode(body, name -> null, CONFIG));
         refuses(type, () -> ReplicateRequest.parse(body, Requests.MAX_MESSAGE_BYTES));
     }
 
@@ -107,7 +107,7 @@ class JsonBodyTest {
 
     private static void parseOrRefuse(byte[] body) {
         try {
-            new JsonFormat().decode(body, name -> null, CONFIG, 3);
+            new JsonFormat().decode(body, name -> null, CONFIG);
         } catch (BadRequestProblem refused) {
             assertThat(refused.type().status()).isBetween(400, 499);
         }

@@ -64,10 +64,7 @@ class PlainMessagesTest {
         int plain = 0;
         for (int round = 0; round < 20_000; round++) {
             byte[] body = body(random);
-            plain += PlainMessages.read(body, new AppendRequest.Builder(CONFIG, 3))
-                            .isPresent()
-                    ? 1
-                    : 0;
+            plain += PlainMessages.read(body, new AppendRequest.Builder(CONFIG)).isPresent() ? 1 : 0;
 
             assertThat(read(body)).as(new String(body, UTF_8)).isEqualTo(read(behindASpace(body)));
         }
@@ -102,8 +99,9 @@ class PlainMessagesTest {
     /** The request, or the reason for its refusal, without the column. */
     private static List<Object> read(byte[] body) {
         try {
-            AppendRequest request = new JsonFormat().decode(body, name -> null, CONFIG, 3);
-            List<Object> read = new ArrayList<>(List.of(request.isBulk(), request.w(), request.timeoutMs()));
+            AppendRequest request = new JsonFormat().decode(body, name -> null, CONFIG);
+            List<Object> read =
+                    new ArrayList<>(List.of(request.isBulk(), request.quorum(CONFIG, 3), request.timeoutMs()));
             request.messages().forEach(message -> read.add(new String(message, UTF_8)));
             return read;
         } catch (BadRequestProblem e) {
@@ -115,10 +113,10 @@ class PlainMessagesTest {
     void shouldLeaveTooLargeMessagesToTheParser() {
         int max = CONFIG.bounds().maxMessageBytes();
         assertThat(PlainMessages.read(
-                        utf8("{\"messages\":[\"" + "x".repeat(max) + "\"]}"), new AppendRequest.Builder(CONFIG, 3)))
+                        utf8("{\"messages\":[\"" + "x".repeat(max) + "\"]}"), new AppendRequest.Builder(CONFIG)))
                 .isPresent();
         assertThat(PlainMessages.read(
-                        utf8("{\"messages\":[\"" + "x".repeat(max + 1) + "\"]}"), new AppendRequest.Builder(CONFIG, 3)))
+                        utf8("{\"messages\":[\"" + "x".repeat(max + 1) + "\"]}"), new AppendRequest.Builder(CONFIG)))
                 .isEmpty();
     }
 }

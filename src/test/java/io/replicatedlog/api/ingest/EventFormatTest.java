@@ -350,13 +350,13 @@ class EventFormatTest {
     }
 
     private List<String> decode(String type, String charset, boolean splitsLines, byte[] body) {
-        AppendBodies bodies = new AppendBodies(bounds, "", any -> {});
+        EventParts bodies = new EventParts(bounds, Entries.FRAME_BYTES, any -> {});
         Events events = new Events(bodies, keepsInvalid, keptHeaders, any -> {});
         String[] names = type.split("/");
         id = EventFormat.of(new MediaType(names[0], names[1], charset), splitsLines, headers)
                 .decode(body, events, any -> {});
         invalid = events.invalid();
-        appends = bodies.finish();
+        appends = Entries.asForwarded(bodies.finish());
         return Entries.of(appends);
     }
 }

@@ -174,7 +174,10 @@ class OtlpTest {
         };
 
         events = new Events(
-                new AppendBodies(Entries.bounds(Map.of()), "", any -> {}), false, Optional.empty(), any -> {});
+                new EventParts(Entries.bounds(Map.of()), Entries.FRAME_BYTES, any -> {}),
+                false,
+                Optional.empty(),
+                any -> {});
 
         assertThatThrownBy(() -> encoding.decode(body, events, heap)).hasMessage("no heap");
     }
@@ -252,9 +255,9 @@ class OtlpTest {
     }
 
     private List<String> entries(OtlpEncoding encoding, byte[] body, boolean keepsInvalid) {
-        AppendBodies appends = new AppendBodies(Entries.bounds(Map.of()), "", any -> {});
+        EventParts appends = new EventParts(Entries.bounds(Map.of()), Entries.FRAME_BYTES, any -> {});
         events = new Events(appends, keepsInvalid, Optional.empty(), any -> {});
         encoding.decode(body, events, any -> {});
-        return Entries.of(appends.finish());
+        return Entries.of(Entries.asForwarded(appends.finish()));
     }
 }

@@ -1,0 +1,105 @@
+package io.replicatedlog.api.append;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.api.Forwarder.Answer;
+import io.replicatedlog.api.LogIds;
+import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ShortBody;
+import io.replicatedlog.protocol.Failure;
+import jakarta.json.JsonObject;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.io.ByteArrayOutputStream;
+import java.net.URI;
+import java.util.List;
+
+/** The result of a {@link Submission}, made by this node or by the primary. */
+public sealed interface AppendResult {
+
+    byte[] body();
+
+    Response response();
+
+    /** An append that the log has accepted. Too few nodes may have stored it in time. */
+    record Accepted(AppendAnswer answer, String logId) implements AppendResult {
+
+        @Override
+        public byte[] body() {
+            return answer.toBody().bytes();
+        }
+
+        @Override
+        public Response response() {
+            Response.ResponseBuilder response = answer.satisfied() == null
+                    ? Response.ok()
+                    : Response.accepted().location(URI.create(answer.location()));
+            return response.type(MediaType.APPLICATION_JSON_TYPE)
+                    .header(LogIds.HEADER, logId)
+                    .entity(answer.toBody())
+                    .build();
+        }
+    }
+
+    /** An append or a whole list that has failed. The problem says whether messages may be stored. */
+    record Failed(Problem problem) implements AppendResult {
+
+        @Override
+        public byte[] body() {
+            return problem.document().getBytes(UTF_8);
+        }
+
+        @Override
+        public Response response() {
+            return Response.fromResponse(problem.response())
+                    .entity(new ShortBody(body()))
+                    .build();
+        }
+    }
+
+    /** The result of each append of a list, in order. */
+    record Listed(List<AppendResult> results, String logId) implements AppendResult {
+
+        @Override
+        public byte[] body() {
+            ByteArrayOutputStream lines = new ByteArrayOutputStream();
+            for (AppendResult result : results) {
+                lines.writeBytes(result.body());
+                lines.write('\n');
+            }
+            return lines.toByteArray();
+        }
+
+        @Override
+        public Response response() {
+            return Response.ok(new ShortBody(body()), JsonBody.ND_JSON)
+                    .header(LogIds.HEADER, logId)
+                    .build();
+        }
+    }
+
+    static AppendResult failed(Throwable failure) {
+        return new Failed(ProblemMapper.problem(Failure.unwrap(failure)));
+    }
+
+    /** Reads the primary's answer. */
+    static AppendResult of(Answer answer, boolean isList) {
+        String logId = answer.headers().get(LogIds.HEADER);
+        String body = new String(answer.body(), UTF_8);
+        return isList && answer.status() == Response.Status.OK.getStatusCode()
+                ? new Listed(
+                        body.lines()
+                                .map(line -> of(Problem.json(line), answer.status(), logId))
+                                .toList(),
+                        logId)
+                : of(Problem.json(body), answer.status(), logId);
+    }
+
+    private static AppendResult of(JsonObject json, int status, String logId) {
+        return json.containsKey("acks")
+                ? new Accepted(AppendAnswer.of(json), logId)
+                : new Failed(Problem.of(json, status));
+    }
+}

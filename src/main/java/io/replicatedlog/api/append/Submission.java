@@ -1,0 +1,60 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.api.forward.ForwardedRequest;
+import io.replicatedlog.http.BadRequestProblem;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * A decoded request. Every route that appends makes one, and passes it to {@link Appends#submit}.
+ *
+ * @param items exactly one, unless {@code isList}
+ * @param isList whether the appends are independent, and each gets a result of its own
+ * @param forPrimary the HTTP request that has the same effect at the primary
+ */
+public record Submission(Sender sender, List<Item> items, boolean isList, Supplier<ForwardedRequest> forPrimary) {
+
+    /** One append, or the reason for its refusal. The other component is {@code null}. */
+    public record Item(AppendRequest request, BadRequestProblem refusal) {
+
+        static Item decoded(Supplier<AppendRequest> decoder) {
+            try {
+                return new Item(decoder.get(), null);
+            } catch (BadRequestProblem e) {
+                return new Item(null, e);
+            }
+        }
+
+        boolean isRefused() {
+            return refusal != null;
+        }
+
+        /** @param check throws a {@link BadRequestProblem} to refuse the append */
+        Item checked(Consumer<AppendRequest> check) {
+            return isRefused()
+                    ? this
+                    : decoded(() -> {
+                        check.accept(request);
+                        return request;
+                    });
+        }
+    }
+
+    /** An append that this node has made of other input. Its only condition is its key. */
+    public static Submission of(Sender sender, AppendRequest request) {
+        return new Submission(sender, List.of(new Item(request, null)), false, () -> {
+            String key = request.condition().key();
+            return new ForwardedRequest(
+                    AppendResource.PATH,
+                    Map.of(
+                            HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON),
+                            HttpHeaders.AUTHORIZATION, sender.authorization(),
+                            AppendParameters.IDEMPOTENCY_KEY, List.of(AppendCondition.asHeader(key))),
+                    AppendJson.body(request));
+        });
+    }
+}
