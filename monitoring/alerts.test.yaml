@@ -117,3 +117,13 @@ tests:
       - expr: count by (problem) (ALERTS{alertname="ReplicatedLogIngestRefused", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{problem="first"}', value: 1}, {labels: '{problem="again"}', value: 1}]
+
+  - name: a full disk refuses the events of a log that gets no other appends
+    interval: 15s
+    input_series:
+      - {series: 'replicatedlog_ingest_refused_total{namespace="a", job="replicated-log", problem="log-full"}', values: 0+1x20}
+      - {series: 'replicatedlog_ingest_refused_total{namespace="b", job="replicated-log", problem="too-large"}', values: 0+1x20}
+    promql_expr_test:
+      - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogDiskFull", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [{labels: '{namespace="a", job="replicated-log"}', value: 1}]

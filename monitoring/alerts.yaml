@@ -115,7 +115,9 @@ groups:
           description: "The log is complete. Replace the disk if that happens again: docs/operations.md#replace-a-node"
 
       - alert: ReplicatedLogDiskFull
-        expr: sum by (namespace, job) (rate(replicatedlog_appends_total{status="507"}[5m])) > 0
+        expr: >
+          sum by (namespace, job) (rate(replicatedlog_appends_total{status="507"}[5m])) > 0
+          or sum by (namespace, job) (rate(replicatedlog_ingest_refused_total{problem="log-full"}[5m])) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
