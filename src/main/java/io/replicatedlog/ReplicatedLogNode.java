@@ -69,7 +69,7 @@ import java.util.stream.Stream;
  * One node of the replicated log. Builds its parts and connects them:
  *
  * <pre>
- * as the primary:    append() ─► primaryLog ─► storage ◄─ groupCommit
+ * as the primary:    intake() ─► primaryLog ─► storage ◄─ groupCommit
  *                                    └───────► replication ─► the other nodes
  * as a secondary:    batches ─► replica ─► storage
  * elections:         vote requests ─► replica, leadership ─► the other nodes
@@ -480,7 +480,7 @@ public final class ReplicatedLogNode {
     }
 
     /**
-     * Appends messages at consecutive offsets, all of them or none. The answer waits until enough nodes hold them:
+     * Makes one append through the {@link #intake}, for the warm-up. The answer waits until enough nodes hold them:
      * {@link GroupCommit} forces them on this node, {@link SecondaryReplicator} sends them to the others, and both report
      * to {@link PrimaryLog}, which completes the outcome.
      *
@@ -492,7 +492,7 @@ public final class ReplicatedLogNode {
         return intake.take(request -> request.append(append, timeoutMs));
     }
 
-    /** Accepts several independent appends as one request. */
+    /** The way of every client's request into the log. */
     public AppendIntake intake() {
         return intake;
     }

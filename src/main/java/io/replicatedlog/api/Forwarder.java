@@ -28,7 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.logging.Logger;
 
 /**
- * Forwards a client's request to another node, and returns the answer unchanged. A waiting request holds no thread. A
+ * Forwards a client's request to another node. A waiting request holds no thread. A
  * request is forwarded at most once: the receiving node answers it, whatever its role. Thread-safe.
  */
 @ApplicationScoped

@@ -483,9 +483,8 @@ final class ElectionRules {
 
     // --- 6. Each node votes at most once in an epoch
     //
-    // io.replicatedlog.secondary.EpochGuard grants or refuses a vote, in its method vote. It runs under the monitor of
-    // the
-    // Replica, so that no batch of a lower epoch is stored after the vote. A node refuses its vote
+    // io.replicatedlog.secondary.EpochGuard grants or refuses a vote, in its method vote. It runs under the
+    // Replica's monitor, so that no batch of a lower epoch is stored after the vote. A node refuses its vote
     //  - in an epoch below its own, or in an epoch of another node: two majorities overlap, so one candidate wins;
     //  - to a candidate of another log;
     //  - to a candidate that is not a member, or knows an older list of members.

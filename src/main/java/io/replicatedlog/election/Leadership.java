@@ -211,7 +211,10 @@ public final class Leadership implements Replica.Listener {
         run(rules.next(unhealthy.isEmpty()));
     }
 
-    /** Carries out a decision of the rules. */
+    /**
+     * Carries out a decision of the rules. The usual order is StartPreVote, RequestPreVotes, StartElection, and then
+     * ContinueElection at each tick, until the election has ended.
+     */
     private void run(Step step) {
         if (step instanceof StartPreVote start) {
             run(rules.startPreVote(newPreVote(start.voters())));
@@ -447,7 +450,7 @@ public final class Leadership implements Replica.Listener {
         }
     }
 
-    /** Enough secondaries follow this node's epoch. */
+    /** Enough secondaries follow this node's epoch. {@link Replication#acknowledged} finds that out after an answer. */
     public void onEstablished(Epoch currentEpoch) {
         OptionalLong gapMs = rules.withoutPrimaryMs();
         history.establishedAfter(gapMs);

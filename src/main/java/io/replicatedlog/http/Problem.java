@@ -107,18 +107,18 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     public Response response() {
         Response.ResponseBuilder response = Response.status(status).entity(document());
-        headers(status, appended == Appended.UNKNOWN).forEach(response::header);
+        headers().forEach(response::header);
         return response.build();
     }
 
-    /** The headers of the response with a problem. */
-    public static Map<String, String> headers(int status, boolean isOutcomeUnknown) {
+    /** The headers of the response, in a new map. */
+    public Map<String, String> headers() {
         Map<String, String> headers = new HashMap<>(Map.of(HttpHeaders.CONTENT_TYPE, MEDIA_TYPE));
         if (status == 401) {
             headers.put(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
         }
         // No Retry-After if the outcome of an append is unknown: a retry may store the messages twice.
-        if ((status == 429 || status == 503) && !isOutcomeUnknown) {
+        if ((status == 429 || status == 503) && appended != Appended.UNKNOWN) {
             headers.put(HttpHeaders.RETRY_AFTER, String.valueOf(RETRY_AFTER_S));
         }
         return headers;

@@ -95,7 +95,7 @@ public record AppendIntake(
                 AcceptedAppend accepted = primary.append(append, deadlineMs, epoch);
                 epoch = Optional.of(accepted.epoch());
                 return accepted;
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) { // an Error too: the client repeats an append that lacked heap
                 isStopped = !isFinal(e);
                 throw e;
             }
@@ -103,7 +103,7 @@ public record AppendIntake(
     }
 
     /** Returns whether a client gives an append up after this failure, and does not repeat it. */
-    private static boolean isFinal(RuntimeException failure) {
+    private static boolean isFinal(Throwable failure) {
         return failure instanceof RequestRefusedException refused
                 ? FINAL_REASONS.contains(refused.reason())
                 : failure instanceof EndMovedException

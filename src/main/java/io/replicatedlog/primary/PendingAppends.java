@@ -120,7 +120,7 @@ public final class PendingAppends {
     }
 
     /**
-     * Waits until {@code w} nodes hold the entry at {@code offset}, or the time is up.
+     * Returns at once. The outcome completes when {@code w} nodes hold the entry at {@code offset}, or the time is up.
      *
      * @param deadlineMs on the clock of {@link #expire}
      */

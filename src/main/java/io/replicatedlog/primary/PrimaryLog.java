@@ -146,8 +146,8 @@ public final class PrimaryLog {
     // --- Appends
 
     /**
-     * Appends entries at consecutive offsets, all of them or none, and waits until enough nodes hold them. If the key
-     * is known, this stores nothing and waits for the entries of the first append instead, whose condition on the end
+     * Appends entries at consecutive offsets, all of them or none. Returns at once; the outcome completes when enough
+     * nodes hold them. If the key is known, this stores nothing, and the outcome is that of the first append, whose condition on the end
      * was met then. The caller wakes the disk and the replicators; see {@link AppendIntake#take}.
      *
      * @param deadlineMs when to stop waiting, on the clock of {@link PendingAppends#expire}

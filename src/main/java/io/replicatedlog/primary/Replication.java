@@ -36,8 +36,7 @@ import java.util.logging.Logger;
 
 /**
  * Replicates the primary's log with one {@link SecondaryReplicator} for each secondary. After each answer it records
- * the acknowledgement, establishes the epoch if possible, checks the quorum, and wakes readers and replicators, in this
- * order.
+ * the acknowledgement, wakes the readers, establishes the epoch if possible, and checks the quorum, in this order.
  *
  * <p>Thread-safe. The monitor is held only while the quorum is checked or replicators are replaced.
  */

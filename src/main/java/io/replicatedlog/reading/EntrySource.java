@@ -26,7 +26,7 @@ public interface EntrySource {
     /** The offset at which a read without one starts. */
     long first();
 
-    /** Returns whether this source is one stream. Only that supports {@link #newest}, and has pages without an end. */
+    /** Returns whether this source is one stream. Only that supports {@link #newest}, and its pages have no member {@code end}. */
     default boolean isOneStream() {
         return false;
     }

@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The committed entries that carry one name.
  *
- * @param extendIndex extends the index on another thread, which wakes the readers of streams with new entries
+ * @param extendIndex extends the index on another thread. A commit runs it through {@link WaitingReaders#moved}; the index
+ *     then calls {@link WaitingReaders#reached} for each stream with a new entry
  */
 record NamedStream(String name, Log log, StreamIndex index, WaitingReaders readers, Runnable extendIndex)
         implements EntrySource {

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  *
  * @param messages in UTF-8, at least one
  * @param streams of the messages, and what the client expects of them
- * @param isBulk whether the messages were sent as a list
+ * @param isBulk whether the messages were sent as a list; then the answer has their count
  * @param w the write concern as the client wrote it; empty for the primary's default. {@link #quorum} checks it
  * @param timeoutMs how long the client waits, in milliseconds; empty for the node's own limit
  */

@@ -7,6 +7,10 @@ import static io.replicatedlog.api.append.AppendParameters.REDIRECT;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.Roles;
+import io.replicatedlog.api.append.Submission.Item;
+import io.replicatedlog.api.forward.ForwardedRequest;
+import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.runtime.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -19,7 +23,13 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** {@code POST /api/v1/append}: appends messages, or forwards them to the primary. */
 @Path("/v1/append")
@@ -30,7 +40,22 @@ public class AppendResource {
     static final String PATH = "/api/v1/append";
 
     @Inject
-    private SingleAppends appends;
+    private NodeConfig config;
+
+    @Inject
+    private RequestBodies bodies;
+
+    @Inject
+    private BodyFormats formats;
+
+    @Inject
+    private Appends appends;
+
+    @Inject
+    private SecondaryAppends secondary;
+
+    @Inject
+    private AppendMeters meters;
 
     @POST
     @BodyFormats.Accepted
@@ -40,6 +65,35 @@ public class AppendResource {
     public CompletionStage<Response> append(
             @Context UriInfo uri, @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body)
             throws IOException {
-        return appends.answer(AppendParameters.of(uri, headers, http), body);
+        return decodeAndSubmit(AppendParameters.of(uri, headers, http), body);
+    }
+
+    /** Also serves the route with a stream in its URL. */
+    CompletionStage<Response> decodeAndSubmit(AppendParameters request, InputStream body) throws IOException {
+        Sender sender = Sender.of(request.headers(), request.http());
+        Optional<URI> primary =
+                request.redirects() && !sender.isForwarded() ? secondary.otherPrimary() : Optional.empty();
+        if (primary.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    meters.answered(Response.temporaryRedirect(primary.get().resolve(request.path()))
+                            .build()));
+        }
+        return appends.answer(sender, () -> decode(request, sender, body));
+    }
+
+    private CompletionStage<Submission> decode(AppendParameters request, Sender sender, InputStream body)
+            throws IOException {
+        // The body may be read on another thread, where the platform's objects are invalid.
+        AppendCondition condition = request.condition();
+        BodyFormat format = formats.of(request.headers().getMediaType());
+        UnaryOperator<String> query = request.uri().getQueryParameters()::getFirst;
+        String path = request.path();
+        Map<String, List<String>> headers = AppendParameters.forwarded(request.headers());
+        return bodies.read(body, bytes -> {
+            Item item = Item.decoded(() -> format.decode(bytes, query, config)
+                    .to(request.stream(), request.expected())
+                    .with(condition));
+            return new Submission(sender, List.of(item), false, () -> new ForwardedRequest(path, headers, bytes));
+        });
     }
 }

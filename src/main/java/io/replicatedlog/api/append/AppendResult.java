@@ -10,11 +10,14 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.Failure;
 import jakarta.json.JsonObject;
+import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.ByteArrayOutputStream;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** The result of a {@link Submission}, made by this node or by the primary. */
 public sealed interface AppendResult {
@@ -43,8 +46,16 @@ public sealed interface AppendResult {
         }
     }
 
-    /** An append or a whole list that has failed. The problem says whether messages may be stored. */
-    record Failed(Problem problem) implements AppendResult {
+    /**
+     * An append or a whole list that has failed. The problem says whether messages may be stored.
+     *
+     * @param headers of the response
+     */
+    record Failed(Problem problem, Map<String, String> headers) implements AppendResult {
+
+        public Failed(Problem problem) {
+            this(problem, problem.headers());
+        }
 
         @Override
         public byte[] body() {
@@ -53,9 +64,10 @@ public sealed interface AppendResult {
 
         @Override
         public Response response() {
-            return Response.fromResponse(problem.response())
-                    .entity(new ShortBody(body()))
-                    .build();
+            Response.ResponseBuilder response =
+                    Response.status(problem.status()).entity(new ShortBody(body()));
+            headers.forEach(response::header);
+            return response.build();
         }
     }
 
@@ -85,21 +97,24 @@ public sealed interface AppendResult {
     }
 
     /** Reads the primary's answer. */
-    static AppendResult of(Answer answer, boolean isList) {
-        String logId = answer.headers().get(LogIds.HEADER);
+    static AppendResult of(Answer answer) {
         String body = new String(answer.body(), UTF_8);
-        return isList && answer.status() == Response.Status.OK.getStatusCode()
+        return answer.headers().getOrDefault(HttpHeaders.CONTENT_TYPE, "").startsWith(JsonBody.ND_JSON)
                 ? new Listed(
-                        body.lines()
-                                .map(line -> of(Problem.json(line), answer.status(), logId))
-                                .toList(),
-                        logId)
-                : of(Problem.json(body), answer.status(), logId);
+                        body.lines().map(line -> of(line, answer)).toList(),
+                        answer.headers().get(LogIds.HEADER))
+                : of(body, answer);
     }
 
-    private static AppendResult of(JsonObject json, int status, String logId) {
-        return json.containsKey("acks")
-                ? new Accepted(AppendAnswer.of(json), logId)
-                : new Failed(Problem.of(json, status));
+    private static AppendResult of(String text, Answer answer) {
+        JsonObject json = Problem.json(text);
+        if (json.containsKey("acks")) {
+            return new Accepted(AppendAnswer.of(json), answer.headers().get(LogIds.HEADER));
+        }
+        Problem problem = Problem.of(json, answer.status());
+        Map<String, String> headers = problem.headers();
+        Optional.ofNullable(answer.headers().get(HttpHeaders.WWW_AUTHENTICATE))
+                .ifPresent(challenge -> headers.put(HttpHeaders.WWW_AUTHENTICATE, challenge));
+        return new Failed(problem, headers);
     }
 }

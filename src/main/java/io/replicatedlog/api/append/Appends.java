@@ -85,22 +85,19 @@ public class Appends {
         List<Item> items = submission.items().stream()
                 .map(item -> item.checked(request -> request.quorum(config, nodes)))
                 .toList();
-        if (!submission.isList() && items.get(0).isRefused()) {
+        if (!submission.hasIndependentAppends() && items.get(0).isRefused()) {
             throw items.get(0).refusal();
         }
 
-        // Write the entries, in order. The intake then starts their replication and forces the disk.
+        // Write the entries, on this thread. The intake then starts their replication and forces the disk.
         Sender sender = submission.sender();
         List<AcceptedAppend> accepted = new ArrayList<>();
-        List<CompletableFuture<AppendResult>> results = node.intake()
-                .take(intake -> items.stream()
-                        .map(item -> Failure.staged(() -> accept(item, sender, nodes, intake, accepted))
-                                .exceptionally(AppendResult::failed)
-                                .toCompletableFuture())
-                        .toList());
+        List<CompletableFuture<AppendResult>> results =
+                node.intake().take(intake -> appendAll(items, sender, nodes, intake, accepted));
 
         // Wait until enough nodes hold each append, or until the client disconnects.
-        CompletableFuture<AppendResult> result = submission.isList() ? listed(results, accepted) : results.get(0);
+        CompletableFuture<AppendResult> result =
+                submission.hasIndependentAppends() ? listed(results, accepted) : results.get(0);
         clients.watch(
                 sender.connection(),
                 result,
@@ -108,7 +105,19 @@ public class Appends {
         return result;
     }
 
-    private CompletionStage<AppendResult> accept(
+    /** @param accepted receives the appends that the log has accepted */
+    private List<CompletableFuture<AppendResult>> appendAll(
+            List<Item> items, Sender sender, int nodes, AppendIntake.Request intake, List<AcceptedAppend> accepted) {
+        List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
+        for (Item item : items) {
+            CompletionStage<AppendResult> result =
+                    Failure.staged(() -> appendItem(item, sender, nodes, intake, accepted));
+            results.add(result.exceptionally(AppendResult::failed).toCompletableFuture());
+        }
+        return results;
+    }
+
+    private CompletionStage<AppendResult> appendItem(
             Item item, Sender sender, int nodes, AppendIntake.Request intake, List<AcceptedAppend> accepted) {
         if (item.isRefused()) {
             throw item.refusal();

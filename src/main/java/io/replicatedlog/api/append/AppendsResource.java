@@ -2,6 +2,7 @@ package io.replicatedlog.api.append;
 
 import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.forward.ForwardedRequest;
+import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.runtime.NodeConfig;
@@ -20,6 +21,7 @@ import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** {@code POST /api/v1/appends}: independent appends in one request, each with its own key, conditions and outcome. */
 @Path("/v1/appends")
@@ -45,14 +47,16 @@ public class AppendsResource {
         AppendCondition.refuseHeaders(headers);
         Sender sender = Sender.of(headers, http);
         Map<String, List<String>> forwarded = AppendParameters.forwarded(headers);
-        return appends.answer(
-                sender,
-                () -> bodies.read(
-                        body,
-                        bytes -> new Submission(
-                                sender,
-                                AppendLine.readAll(bytes, config),
-                                true,
-                                () -> new ForwardedRequest(PATH, forwarded, bytes))));
+        return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded)));
+    }
+
+    /** A body that is malformed or too large becomes one refused append. */
+    private Submission decode(byte[] body, Sender sender, Map<String, List<String>> headers) {
+        Supplier<ForwardedRequest> forPrimary = () -> new ForwardedRequest(PATH, headers, body);
+        try {
+            return new Submission(sender, AppendLine.readAll(body, config), true, forPrimary);
+        } catch (BadRequestProblem e) {
+            return new Submission(sender, List.of(new Submission.Item(null, e)), false, forPrimary);
+        }
     }
 }

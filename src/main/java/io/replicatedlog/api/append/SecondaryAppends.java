@@ -54,14 +54,11 @@ class SecondaryAppends {
                     "No primary is known to this node now" + last + "; try again in a moment");
         }
         ForwardedRequest alone = submission.forPrimary().get();
-        boolean isList = submission.isList();
-        boolean mayShare = !isList
+        boolean mayShare = !submission.hasIndependentAppends()
                 && alone.body().length <= MAX_SHARED_BYTES
                 && !alone.headers().containsKey(AppendParameters.TRACE);
         Optional<SharedAppend> shared = mayShare ? shared(submission) : Optional.empty();
-        return forwarder
-                .append(alone, shared, submission.sender().connection())
-                .thenApply(answer -> AppendResult.of(answer, isList));
+        return forwarder.append(alone, shared, submission.sender().connection()).thenApply(AppendResult::of);
     }
 
     /** The append as a line of a request with other clients' appends; empty if it must be sent alone. */

@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 public class StreamAppendResource {
 
     @Inject
-    private SingleAppends appends;
+    private AppendResource log;
 
     @POST
     @Path("/{name}")
@@ -50,6 +50,6 @@ public class StreamAppendResource {
             @Context HttpServletRequest http,
             InputStream body)
             throws IOException {
-        return appends.answer(AppendParameters.of(uri, headers, http, name), body);
+        return log.decodeAndSubmit(AppendParameters.of(uri, headers, http, name), body);
     }
 }

@@ -12,11 +12,12 @@ import java.util.function.Supplier;
 /**
  * A decoded request. Every route that appends makes one, and passes it to {@link Appends#submit}.
  *
- * @param items exactly one, unless {@code isList}
- * @param isList whether the appends are independent, and each gets a result of its own
+ * @param items exactly one, unless {@code hasIndependentAppends}
+ * @param hasIndependentAppends whether each append gets a result of its own, as in {@code /api/v1/appends}
  * @param forPrimary the HTTP request that has the same effect at the primary
  */
-public record Submission(Sender sender, List<Item> items, boolean isList, Supplier<ForwardedRequest> forPrimary) {
+public record Submission(
+        Sender sender, List<Item> items, boolean hasIndependentAppends, Supplier<ForwardedRequest> forPrimary) {
 
     /** One append, or the reason for its refusal. The other component is {@code null}. */
     public record Item(AppendRequest request, BadRequestProblem refusal) {

@@ -1,2 +1,2 @@
-/** The routes that append, their body formats, and the forwarding of appends to the primary. */
+/** The routes that append, their body formats, and the one way of all appends: {@code Appends}. */
 package io.replicatedlog.api.append;

@@ -3,7 +3,9 @@ package io.replicatedlog.api.forward;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.api.Forwarder.Answer;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.forward.SharedAppend.Kind;
+import io.replicatedlog.http.Problem;
 import io.replicatedlog.protocol.Failure;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
@@ -171,12 +173,18 @@ final class ForwardBatcher {
     private static void distribute(Answer all, List<Waiting> appends) {
         List<String> lines = new String(all.body(), UTF_8).lines().toList();
         for (int i = 0; i < appends.size(); i++) {
-            Answer one = all.status() == 200 ? LineAnswer.of(lines.get(i), all) : all;
+            Answer one = all.status() == 200 ? answerOf(lines.get(i), all) : all;
             if (NOT_ATTEMPTED.contains(one.status())) {
                 sendAlone(appends.get(i), new CompletableFuture<>());
             } else {
                 appends.get(i).answer().complete(one);
             }
         }
+    }
+
+    /** A line of the answer, as the answer to its append alone. Only a problem has a status. */
+    private static Answer answerOf(String line, Answer all) {
+        int status = line.startsWith("{\"offset\":") ? 200 : Problem.json(line).getInt("status");
+        return new Answer(status, Map.of(LogIds.HEADER, all.headers().get(LogIds.HEADER)), line.getBytes(UTF_8));
     }
 }

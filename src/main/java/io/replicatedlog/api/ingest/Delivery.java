@@ -85,7 +85,7 @@ final class Delivery {
 
     private void answered(AppendResult one) {
         if (one instanceof AppendResult.Failed failed) {
-            failed(failed.problem());
+            failed(failed);
         } else if (one instanceof AppendResult.Accepted accepted
                 && accepted.answer().satisfied() == null) {
             stored(accepted);
@@ -94,7 +94,8 @@ final class Delivery {
         }
     }
 
-    private void failed(Problem problem) {
+    private void failed(AppendResult.Failed failed) {
+        Problem problem = failed.problem();
         isInDoubt |= problem.appended() == Problem.Appended.UNKNOWN;
         failedMs = Math.min(failedMs, clock.nowMs());
         boolean mayPass = OF_A_FAIL_OVER.contains(problem.type())
@@ -104,7 +105,7 @@ final class Delivery {
         } else if ((done > 0 || isInDoubt) && problem.type() != ProblemType.KEY_REUSED) {
             endInDoubt(problem.detail());
         } else {
-            result.complete(new AppendResult.Failed(problem));
+            result.complete(failed);
         }
     }
 

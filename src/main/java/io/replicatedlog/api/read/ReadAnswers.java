@@ -90,7 +90,8 @@ class ReadAnswers {
             CompletionStage<Void> ready,
             Supplier<CompletionStage<Response>> answer) {
         Transfer transfer = Transfer.of(request);
-        // The chain is complete before it begins, so that no step runs on the thread of the request.
+        // The chain is complete before it begins, so that no step runs on the thread of the request. It begins
+        // on a thread for readers once "ready" is complete; its first step only passes on a failure of "ready".
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletionStage<?> written = begun.thenCompose(now -> ready)
                 .thenCompose(now -> answer.get())

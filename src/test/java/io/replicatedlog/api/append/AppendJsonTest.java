@@ -57,7 +57,8 @@ class AppendJsonTest {
                 {"type":"urn:of-a-later-release","title":"T","status":412,"detail":"D","appended":"no","end":9}
                 """;
 
-        AppendResult result = AppendResult.of(new Answer(200, Map.of(), utf8(lines)), true);
+        AppendResult result =
+                AppendResult.of(new Answer(200, Map.of("Content-Type", "application/x-ndjson"), utf8(lines)));
 
         assertThat(new String(result.body(), UTF_8)).isEqualTo(lines);
     }
@@ -65,12 +66,22 @@ class AppendJsonTest {
     @ParameterizedTest
     @ValueSource(ints = {200, 503})
     void shouldDoubtAnAnswerThatIsNotJson(int status) {
-        AppendResult result = AppendResult.of(new Answer(status, Map.of(), utf8("<html>")), false);
+        AppendResult result = AppendResult.of(new Answer(status, Map.of(), utf8("<html>")));
 
         assertThat(result).isInstanceOfSatisfying(AppendResult.Failed.class, failed -> {
             assertThat(failed.problem().appended()).isEqualTo(Problem.Appended.UNKNOWN);
             assertThat(failed.problem().status()).isGreaterThan(500);
         });
+    }
+
+    @Test
+    void shouldReturnThePrimarysChallenge() {
+        Map<String, String> challenge = Map.of("WWW-Authenticate", "Bearer error=\"invalid_token\"");
+
+        assertThat(AppendResult.of(new Answer(401, challenge, utf8("{\"status\":401}"))))
+                .isInstanceOfSatisfying(
+                        AppendResult.Failed.class,
+                        failed -> assertThat(failed.headers()).containsAllEntriesOf(challenge));
     }
 
     private static AppendRequest decode(byte[] line) {

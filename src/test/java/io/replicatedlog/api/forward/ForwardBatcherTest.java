@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.api.Forwarder.Answer;
+import io.replicatedlog.api.append.AppendResult;
 import io.replicatedlog.api.forward.SharedAppend.Kind;
+import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -38,9 +40,9 @@ class ForwardBatcherTest {
 
         assertThat(answers.stream().map(ForwardBatcherTest::text))
                 .containsExactly("200 " + STORED, "412 " + refused, "202 " + late);
-        assertThat(answers.get(0).join().headers()).containsEntry("Log-Id", "id");
-        assertThat(answers.get(1).join().headers()).containsEntry("Content-Type", "application/problem+json");
-        assertThat(answers.get(2).join().headers()).containsEntry("Location", "/api/v1/entries/9");
+        assertThat(header(answers.get(0), "Log-Id")).isEqualTo("id");
+        assertThat(header(answers.get(1), "Content-Type")).isEqualTo("application/problem+json");
+        assertThat(header(answers.get(2), "Location")).isEqualTo("/api/v1/entries/9");
     }
 
     @Test
@@ -50,7 +52,7 @@ class ForwardBatcherTest {
         answer(2, 200, "{\"status\":503,\"appended\":\"no\"}\n{\"status\":424,\"appended\":\"no\"}\n");
         answer(3, 200, STORED);
 
-        assertThat(answers.get(0).join().headers()).containsEntry("Retry-After", "1");
+        assertThat(header(answers.get(0), "Retry-After")).isEqualTo("1");
         assertThat(bodies()).hasSize(4).endsWith("b alone");
         assertThat(text(answers.get(1))).isEqualTo("200 " + STORED);
     }
@@ -160,6 +162,15 @@ class ForwardBatcherTest {
     }
 
     private static String text(CompletableFuture<Answer> answer) {
-        return answer.join().status() + " " + new String(answer.join().body(), UTF_8);
+        return response(answer).getStatus() + " " + new String(answer.join().body(), UTF_8);
+    }
+
+    private static String header(CompletableFuture<Answer> answer, String name) {
+        return String.valueOf(response(answer).getHeaders().getFirst(name));
+    }
+
+    /** The response that the client gets. */
+    private static Response response(CompletableFuture<Answer> answer) {
+        return AppendResult.of(answer.join()).response();
     }
 }
