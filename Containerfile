@@ -10,19 +10,24 @@ FROM ${BUILD} AS build
 USER root
 WORKDIR /build
 # Once without sources: what Maven fetches, the runtime above all, is a layer that stays until a POM changes.
+# Maven reads the POM of every module, also of those that it does not build.
 COPY pom.xml .
 COPY server/pom.xml server/
-RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:install-server
+COPY store/pom.xml store/
+COPY clients/java/pom.xml clients/java/
+COPY clients/cli/pom.xml clients/cli/
+COPY clients/connector/pom.xml clients/connector/
+COPY examples/ examples/
+ENV BUILD_SERVER="mvn -q -B -pl server -am -Dquick -Dmaven.test.skip -Dspotless.check.skip -Dcyclonedx.skip -Dmaven.antrun.skip"
+RUN $BUILD_SERVER prepare-package && mvn -q -B -N liberty:install-server
+COPY store/ store/
+COPY clients/ clients/
 COPY src/main/ src/main/
-RUN mvn -q -B -f server resources:resources compiler:compile war:war liberty:create liberty:deploy
+RUN $BUILD_SERVER package
 # Only the features that the configuration names, and those of doors that are still open: they can be closed when a container starts.
 RUN TLS=on TELEMETRY=on \
       target/liberty/wlp/bin/server package replicated-log --include=minify --archive=/build/minified.jar && \
     mkdir /node && cd /node && jar xf /build/minified.jar wlp && chmod +x wlp/bin/server
-# The commands. Maven reads the POM of every module, also of those that it does not build.
-COPY clients/ clients/
-COPY examples/ examples/
-RUN mvn -q -B -pl clients/cli -am compile -Dmaven.test.skip -Dspotless.check.skip
 
 FROM ${BASE}
 
@@ -34,7 +39,7 @@ RUN mkdir -p /data /logs /opt/ol/wlp/output && \
     chown -R 1001:0 /data /logs /opt/ol && chmod -R g=u /data /logs /opt/ol
 COPY --from=build --chown=1001:0 /node/wlp/ /opt/ol/wlp/
 # For the commands of replicated-log.
-COPY --from=build --chown=1001:0 /build/target/classes/io/ /opt/replicated-log/io/
+COPY --from=build --chown=1001:0 /build/store/target/classes/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/clients/java/target/classes/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/clients/cli/target/classes/io/replicatedlog/cli/ /opt/replicated-log/io/replicatedlog/cli/
 COPY --from=build --chown=1001:0 /build/clients/cli/target/lib/ /opt/replicated-log/lib/

@@ -13,6 +13,7 @@
   <description>The modules of the Replicated Log, and the versions and checks that they share.</description>
 
   <modules>
+    <module>store</module>
     <module>clients/java</module>
     <module>clients/cli</module>
     <module>clients/connector</module>
@@ -271,6 +272,7 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
+              <include>store/src/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
               <include>examples/*/*/src/**/*.java</include>
             </includes>

@@ -41,6 +41,13 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Its classes are copied into target/classes (see "resources"), so the WAR needs no jar of them. -->
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-store</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>jakarta.platform</groupId>
       <artifactId>jakarta.jakartaee-api</artifactId>
@@ -202,6 +209,17 @@
     <finalName>replicated-log</finalName>
     <directory>../target</directory>
 
+    <resources>
+      <resource>
+        <directory>${source.folder}/main/resources</directory>
+      </resource>
+      <!-- Users' scripts run BackupCommand with target/classes as the whole class path. As resources, the copies also follow each change in
+           `mvn liberty:dev`. -->
+      <resource>
+        <directory>../store/target/classes</directory>
+      </resource>
+    </resources>
+
     <plugins>
       <plugin>
         <artifactId>maven-war-plugin</artifactId>
@@ -306,6 +324,23 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <version>${maven-antrun-plugin.version}</version>
         <executions>
+          <!-- Copying resources leaves a deleted class of the store behind. And after a class has moved from here to the store, the compiler
+               deletes the copy as its own outdated result. -->
+          <execution>
+            <id>classes-of-the-store</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <sync todir="${project.build.outputDirectory}">
+                  <fileset dir="../store/target/classes"/>
+                  <preserveintarget excludes="io/replicatedlog/log/** io/replicatedlog/identity/** io/replicatedlog/backup/**"/>
+                </sync>
+              </target>
+            </configuration>
+          </execution>
           <!-- The runtime's script cannot read server.env in a directory whose name has a space. -->
           <execution>
             <id>paths-with-spaces</id>

@@ -29,6 +29,11 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-store</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
       <version>${picocli.version}</version>
@@ -44,33 +49,6 @@
     </resources>
 
     <plugins>
-      <!-- The server is built later, because its tests run the jar. So the compiler reads the server's classes for backups from their
-           sources. Its results serve the tests here; the jar, the image and ./cluster use the server's own. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.build.sourceDirectory}</root>
-                <root>${project.parent.basedir}/src/main/java</root>
-              </compileSourceRoots>
-              <includes>
-                <include>io/replicatedlog/cli/**</include>
-                <include>io/replicatedlog/backup/**</include>
-                <include>io/replicatedlog/log/**</include>
-              </includes>
-              <implicit>class</implicit>
-              <!-- `mvn liberty:dev` ignores the roots above. -->
-              <compilerArgs combine.children="append">
-                <arg>-sourcepath</arg>
-                <arg>${project.build.sourceDirectory}${path.separator}${project.parent.basedir}/src/main/java</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>${maven-dependency-plugin.version}</version>

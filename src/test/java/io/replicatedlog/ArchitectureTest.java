@@ -64,15 +64,17 @@ class ArchitectureTest {
     static {
         DEPENDENCIES.put("client", List.of());
         DEPENDENCIES.put("log", List.of());
+        DEPENDENCIES.put("identity", List.of("log"));
+        DEPENDENCIES.put("backup", List.of("identity", "log"));
         DEPENDENCIES.put("tracing", List.of());
         DEPENDENCIES.put("runtime", List.of("log"));
         DEPENDENCIES.put("access", List.of("runtime", "log"));
         DEPENDENCIES.put("reading", List.of("runtime", "log"));
         DEPENDENCIES.put("streams", List.of("reading", "runtime", "log"));
-        DEPENDENCIES.put("protocol", List.of("runtime", "log", "tracing"));
-        DEPENDENCIES.put("heartbeat", List.of("protocol", "runtime", "tracing"));
-        DEPENDENCIES.put("storage", List.of("protocol", "reading", "runtime", "log"));
-        DEPENDENCIES.put("secondary", List.of("storage", "protocol", "reading", "runtime", "log"));
+        DEPENDENCIES.put("protocol", List.of("runtime", "identity", "log", "tracing"));
+        DEPENDENCIES.put("heartbeat", List.of("protocol", "identity", "runtime", "tracing"));
+        DEPENDENCIES.put("storage", List.of("protocol", "identity", "reading", "runtime", "log"));
+        DEPENDENCIES.put("secondary", List.of("storage", "protocol", "identity", "reading", "runtime", "log"));
         DEPENDENCIES.put("idempotency", List.of("runtime", "log"));
         DEPENDENCIES.put(
                 "primary",
@@ -81,15 +83,25 @@ class ArchitectureTest {
                         "storage",
                         "heartbeat",
                         "protocol",
+                        "identity",
                         "streams",
                         "reading",
                         "runtime",
                         "log",
                         "tracing"));
-        DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "runtime", "log"));
+        DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "identity", "runtime", "log"));
         DEPENDENCIES.put(
                 "election",
-                List.of("primary", "secondary", "storage", "heartbeat", "protocol", "reading", "runtime", "log"));
+                List.of(
+                        "primary",
+                        "secondary",
+                        "storage",
+                        "heartbeat",
+                        "protocol",
+                        "identity",
+                        "reading",
+                        "runtime",
+                        "log"));
         DEPENDENCIES.put(
                 NODE,
                 List.of(
@@ -101,12 +113,12 @@ class ArchitectureTest {
                         "storage",
                         "heartbeat",
                         "protocol",
+                        "identity",
                         "streams",
                         "reading",
                         "runtime",
                         "log",
                         "tracing"));
-        DEPENDENCIES.put("backup", List.of("storage", "reading", "log"));
         DEPENDENCIES.put("http", List.of("reading", "runtime", "log"));
         DEPENDENCIES.put(
                 "api",
@@ -121,6 +133,7 @@ class ArchitectureTest {
                         "storage",
                         "heartbeat",
                         "protocol",
+                        "identity",
                         "streams",
                         "reading",
                         "runtime",
@@ -137,6 +150,7 @@ class ArchitectureTest {
                         "primary",
                         "heartbeat",
                         "protocol",
+                        "identity",
                         "runtime",
                         "log"));
         DEPENDENCIES.put("health", List.of("election", "runtime"));
@@ -148,12 +162,14 @@ class ArchitectureTest {
                         "storage",
                         "heartbeat",
                         "protocol",
+                        "identity",
                         "streams",
                         "reading",
                         "runtime",
                         "log"));
         DEPENDENCIES.put(
-                "testing", List.of("api", "election", "primary", "secondary", "heartbeat", "protocol", "runtime"));
+                "testing",
+                List.of("api", "election", "primary", "secondary", "heartbeat", "protocol", "identity", "runtime"));
     }
 
     /** Annotated as beans, the system's clock, a wait of less than a millisecond, and names of the platform's exceptions. */
@@ -330,7 +346,7 @@ class ArchitectureTest {
             noClasses().should().haveNameMatching(".*(Manager|Helper|Utils?|Impl)(\\$.*)?");
 
     @ParameterizedTest
-    @ValueSource(strings = {"src/main/java/io", "clients/java/src/main/java/io"})
+    @ValueSource(strings = {"src/main/java/io", "store/src/main/java/io", "clients/java/src/main/java/io"})
     void shouldSayWhatEachPackageIsFor(Path sources) throws IOException {
         try (Stream<Path> files = Files.walk(sources)) {
             List<Path> packages = files.filter(file -> file.toString().endsWith(".java"))

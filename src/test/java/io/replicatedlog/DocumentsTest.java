@@ -51,7 +51,15 @@ class DocumentsTest {
     @Test
     void shouldReferToWhatExists() throws IOException {
         Stream<Path> others = Stream.concat(
-                files("", "src/main", "src/test/java", "clients/java/src", "monitoring", "kube", "scripts"),
+                files(
+                        "",
+                        "src/main",
+                        "store/src",
+                        "src/test/java",
+                        "clients/java/src",
+                        "monitoring",
+                        "kube",
+                        "scripts"),
                 Stream.of("cluster", "lab", "compose.yaml", "compose.tls.yaml", "pom.xml", "server/pom.xml")
                         .map(Path::of));
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.primary.WriteQuorum;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.runtime.Liveness;

@@ -2,9 +2,9 @@ package io.replicatedlog.api;
 
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.reading.OtherLogException;
-import io.replicatedlog.storage.IdentityStore;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;

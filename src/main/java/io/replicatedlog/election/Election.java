@@ -2,21 +2,21 @@ package io.replicatedlog.election;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.ElectionResult;
 import io.replicatedlog.protocol.CallSize;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReplicationRefusedException;
-import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.runtime.Progress;
 import io.replicatedlog.secondary.Replica;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

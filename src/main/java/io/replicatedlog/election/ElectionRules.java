@@ -1,13 +1,13 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Members;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.storage.Identity;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

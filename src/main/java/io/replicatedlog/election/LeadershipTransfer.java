@@ -2,9 +2,9 @@ package io.replicatedlog.election;
 
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

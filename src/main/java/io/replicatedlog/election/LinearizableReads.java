@@ -1,9 +1,10 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.ReadIndex;
@@ -11,7 +12,6 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Scheduler;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

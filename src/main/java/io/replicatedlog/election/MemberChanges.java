@@ -1,7 +1,7 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.secondary.Replica;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -4,10 +4,10 @@ import static java.util.logging.Level.FINE;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;

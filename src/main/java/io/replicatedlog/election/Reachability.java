@@ -3,13 +3,13 @@ package io.replicatedlog.election;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.heartbeat.Quorum;
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
-import io.replicatedlog.storage.Identity;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,10 +1,10 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.CallSize;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.secondary.Replica;
 import java.util.concurrent.CompletableFuture;

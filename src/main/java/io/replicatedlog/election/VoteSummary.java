@@ -2,8 +2,8 @@ package io.replicatedlog.election;
 
 import static java.util.stream.Collectors.joining;
 
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

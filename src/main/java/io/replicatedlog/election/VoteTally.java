@@ -2,12 +2,12 @@ package io.replicatedlog.election;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.ElectionResult;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.storage.Identity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

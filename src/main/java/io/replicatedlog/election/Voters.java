@@ -1,9 +1,9 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.heartbeat.Quorum;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;

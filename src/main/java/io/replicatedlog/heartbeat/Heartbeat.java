@@ -1,6 +1,6 @@
 package io.replicatedlog.heartbeat;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 
 /**
  * The result of one heartbeat, or another sign of life of a member; also reported if its health has not changed.

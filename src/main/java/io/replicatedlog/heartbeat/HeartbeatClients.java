@@ -2,7 +2,7 @@ package io.replicatedlog.heartbeat;
 
 import static io.replicatedlog.tracing.Tracing.untraced;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;

@@ -1,6 +1,6 @@
 package io.replicatedlog.heartbeat;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

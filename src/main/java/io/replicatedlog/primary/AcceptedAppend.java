@@ -1,7 +1,7 @@
 package io.replicatedlog.primary;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.primary.PendingAppends.Outcome;
-import io.replicatedlog.protocol.Epoch;
 import java.util.concurrent.CompletionStage;
 
 /**

@@ -1,8 +1,8 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Acknowledgement;
-import io.replicatedlog.protocol.Member;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.heartbeat.Quorum;
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.replicatedlog.primary;
 
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;

@@ -1,7 +1,7 @@
 package io.replicatedlog.primary;
 
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Members;
 
 /**
  * The result of an election that this node has won, and with which its epoch starts.

@@ -1,10 +1,10 @@
 package io.replicatedlog.primary;
 
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Acknowledgement;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.tracing.TracedAppends;
 import java.util.Collections;
 import java.util.HashMap;

@@ -5,11 +5,11 @@ import static java.util.logging.Level.WARNING;
 
 import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.heartbeat.NodeIds;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.Peer;

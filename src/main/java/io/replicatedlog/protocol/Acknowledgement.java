@@ -1,5 +1,6 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Members;
 import java.util.Optional;
 import java.util.UUID;
 

@@ -2,6 +2,9 @@ package io.replicatedlog.protocol;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;

@@ -1,5 +1,7 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.runtime.NodeConfig;

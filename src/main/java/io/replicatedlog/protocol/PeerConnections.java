@@ -1,5 +1,6 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.runtime.NodeConfig;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

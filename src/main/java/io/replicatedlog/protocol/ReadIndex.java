@@ -1,5 +1,7 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Epoch;
+
 /**
  * The read index of Raft: the offset up to which a linearizable read must return the log.
  *

@@ -1,5 +1,7 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.ReplicatedLogException;
 import java.util.Locale;
 import java.util.Optional;

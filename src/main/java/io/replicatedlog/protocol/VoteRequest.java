@@ -1,5 +1,7 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Vote;
 import java.net.URI;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,5 +1,10 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import jakarta.json.Json;
 import jakarta.json.JsonException;

@@ -3,10 +3,10 @@ package io.replicatedlog.retention;
 import static java.util.logging.Level.WARNING;
 import static java.util.stream.Collectors.joining;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.storage.Note;
 import java.time.Instant;

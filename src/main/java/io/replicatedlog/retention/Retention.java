@@ -3,12 +3,12 @@ package io.replicatedlog.retention;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;

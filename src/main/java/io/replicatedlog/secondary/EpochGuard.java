@@ -1,15 +1,15 @@
 package io.replicatedlog.secondary;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
-import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.protocol.VoteRequest;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityStore;
 import java.net.URI;
 import java.util.Optional;
 import java.util.UUID;

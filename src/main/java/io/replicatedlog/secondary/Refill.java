@@ -1,9 +1,9 @@
 package io.replicatedlog.secondary;
 
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
 

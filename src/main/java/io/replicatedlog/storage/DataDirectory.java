@@ -4,13 +4,14 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.NodeConfig;

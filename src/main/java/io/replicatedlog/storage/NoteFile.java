@@ -2,6 +2,7 @@ package io.replicatedlog.storage;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.identity.CheckedText;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.util.Optional;

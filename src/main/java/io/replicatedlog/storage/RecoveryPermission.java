@@ -1,5 +1,6 @@
 package io.replicatedlog.storage;
 
+import io.replicatedlog.identity.CheckedText;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;

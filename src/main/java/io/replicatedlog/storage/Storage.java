@@ -2,6 +2,10 @@ package io.replicatedlog.storage;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
@@ -9,7 +13,6 @@ import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.segments.RepairSource;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Liveness;

@@ -1,6 +1,6 @@
 /**
  * The files of this node: opens, monitors and repairs the log, and stores the node's
- * {@link io.replicatedlog.storage.Identity}. Only this package writes the identity.
+ * {@link io.replicatedlog.identity.Identity}. Only this package writes the identity.
  *
  * <p>Start with {@link io.replicatedlog.storage.Storage}. Page: {@code docs/architecture.md}.
  */

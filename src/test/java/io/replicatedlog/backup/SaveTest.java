@@ -7,11 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.api.read.BackupStream;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.storage.IdentityStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,12 +1,12 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.NotAcknowledgedException;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReadIndex;

@@ -10,12 +10,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.election.Leadership.Role;
 import io.replicatedlog.election.SampleNode.Configured;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.primary.InDoubtException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.ReplicationRefusedException;
-import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.election.SampleNode.Configured;
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.reading.TooManyReadersException;

@@ -5,10 +5,10 @@ import static io.replicatedlog.election.SampleNode.LAST_EPOCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.election.SampleNode.Configured;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
-import io.replicatedlog.storage.Identity;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

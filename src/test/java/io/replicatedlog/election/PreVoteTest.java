@@ -14,9 +14,9 @@ import static io.replicatedlog.election.SampleMembers.node;
 import static io.replicatedlog.election.SampleMembers.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.util.HashMap;

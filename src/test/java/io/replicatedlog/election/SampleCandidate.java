@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.election.VoteTally.Wait;
 import io.replicatedlog.election.VoteTally.Win;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import java.util.OptionalInt;
 import java.util.UUID;
 

@@ -1,12 +1,12 @@
 package io.replicatedlog.election;
 
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Holdings;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.protocol.Vote;
-import io.replicatedlog.storage.Identity;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Vote;
 import java.net.URI;
 import java.util.LinkedHashMap;
 import java.util.Map;

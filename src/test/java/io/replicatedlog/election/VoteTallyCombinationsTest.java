@@ -17,7 +17,7 @@ import io.replicatedlog.election.VoteTally.Decision;
 import io.replicatedlog.election.VoteTally.Wait;
 import io.replicatedlog.election.VoteTally.Win;
 import io.replicatedlog.heartbeat.Quorum;
-import io.replicatedlog.protocol.LogPosition;
+import io.replicatedlog.identity.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

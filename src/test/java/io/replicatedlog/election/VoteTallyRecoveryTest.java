@@ -15,7 +15,7 @@ import static io.replicatedlog.election.SampleMembers.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.election.VoteTally.Win;
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

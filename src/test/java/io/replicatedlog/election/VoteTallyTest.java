@@ -17,11 +17,11 @@ import static io.replicatedlog.election.SampleMembers.number;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.election.VoteTally.Win;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.ElectionResult;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.SEVERE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;
 import java.net.ConnectException;

@@ -2,7 +2,7 @@ package io.replicatedlog.heartbeat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import java.net.URI;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

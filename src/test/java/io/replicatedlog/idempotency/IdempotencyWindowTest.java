@@ -6,10 +6,10 @@ import static io.replicatedlog.primary.SamplePrimary.SECOND;
 import static io.replicatedlog.primary.SamplePrimary.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -3,14 +3,14 @@ package io.replicatedlog.primary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.idempotency.IdempotencyWindow;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.runtime.RequestRefusedException;
-import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.streams.SampleStreams;
 import java.net.URI;
 import java.util.List;

@@ -5,10 +5,10 @@ import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.keyed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.primary.PendingAppends.Outcome;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RefusingExecutor;
 import io.replicatedlog.runtime.RefusingExecutor.Refusal;

@@ -6,8 +6,8 @@ import static io.replicatedlog.primary.SampleNodes.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.protocol.Acknowledgement;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.reading.TooManyReadersException;

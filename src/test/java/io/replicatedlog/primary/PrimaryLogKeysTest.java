@@ -12,13 +12,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

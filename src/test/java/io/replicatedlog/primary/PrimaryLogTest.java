@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
@@ -26,7 +27,6 @@ import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.util.List;

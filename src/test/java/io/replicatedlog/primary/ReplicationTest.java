@@ -9,8 +9,8 @@ import static io.replicatedlog.primary.SamplePrimary.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.primary.PendingAppends.Outcome;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;

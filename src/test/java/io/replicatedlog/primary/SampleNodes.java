@@ -1,7 +1,7 @@
 package io.replicatedlog.primary;
 
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import java.net.URI;
 import java.util.List;
 import java.util.UUID;

@@ -4,9 +4,9 @@ import static io.replicatedlog.primary.SampleNodes.secondary;
 import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.LogLines;

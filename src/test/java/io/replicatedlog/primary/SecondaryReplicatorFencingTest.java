@@ -7,8 +7,8 @@ import static io.replicatedlog.primary.SamplePrimary.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.primary.PendingAppends.Outcome;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.util.Optional;
 import java.util.UUID;

@@ -8,6 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;

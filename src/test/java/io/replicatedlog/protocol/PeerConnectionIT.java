@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.RoleSettings;

@@ -2,6 +2,8 @@ package io.replicatedlog.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

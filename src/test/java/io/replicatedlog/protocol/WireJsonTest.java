@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Holdings;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;

@@ -3,6 +3,7 @@ package io.replicatedlog.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.backup.Restore;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.disk.DirectoryDisk;
@@ -10,7 +11,6 @@ import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.storage.Identity;
 import io.replicatedlog.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.WARNING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.Note;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,13 +3,13 @@ package io.replicatedlog.retention;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.SamplePrimary;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.storage.Note;
 import java.io.IOException;
 import java.util.OptionalLong;

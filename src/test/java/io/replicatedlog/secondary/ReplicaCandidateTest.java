@@ -5,9 +5,9 @@ import static io.replicatedlog.log.SampleRecords.records;
 import static io.replicatedlog.log.SampleRecords.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Vote;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,9 +3,9 @@ package io.replicatedlog.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.replicatedlog.secondary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.protocol.Acknowledgement;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.runtime.LogLines;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;

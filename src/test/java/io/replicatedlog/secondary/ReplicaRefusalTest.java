@@ -3,9 +3,9 @@ package io.replicatedlog.secondary;
 import static io.replicatedlog.log.SampleRecords.entries;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
-import io.replicatedlog.protocol.Vote;
 import java.net.URI;
 import java.util.Optional;
 import java.util.stream.Stream;

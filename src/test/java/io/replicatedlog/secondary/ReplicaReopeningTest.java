@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityFile;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;

@@ -9,14 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.storage.IdentityStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.replicatedlog.secondary;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;

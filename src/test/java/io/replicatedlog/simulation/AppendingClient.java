@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.primary.AcceptedAppend;
@@ -13,8 +15,6 @@ import io.replicatedlog.primary.EndMovedException;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.WriteQuorum;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.replicatedlog.simulation;
 
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.retention.Retention;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,8 +2,8 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.protocol.Epoch;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;

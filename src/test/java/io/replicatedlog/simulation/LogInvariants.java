@@ -2,10 +2,10 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.reading.ReadLevel;
 import java.util.List;
 

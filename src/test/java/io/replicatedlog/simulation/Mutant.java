@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 record Mutant(String title, Kind kind, int firstSeed, Map<Path, List<List<String>>> changes) {
 
     private static final Path FAULTS = Path.of("src/test/resources/mutants");
-    private static final Path SOURCES = Path.of("src/main/java/io/replicatedlog");
+    private static final List<Path> SOURCES =
+            List.of(Path.of("src/main/java/io/replicatedlog"), Path.of("store/src/main/java/io/replicatedlog"));
     private static final String FROM_SEED = " from seed ";
 
     static Stream<Mutant> all() throws IOException {
@@ -47,7 +48,7 @@ record Mutant(String title, Kind kind, int firstSeed, Map<Path, List<List<String
         for (String line : lines.subList(2, lines.size())) {
             if (line.startsWith("--- ")) {
                 ofFile = new ArrayList<>(List.of(new ArrayList<>()));
-                changes.put(SOURCES.resolve(line.substring(4)), ofFile);
+                changes.put(source(line.substring(4)), ofFile);
             } else if (line.equals("@@")) {
                 ofFile.add(new ArrayList<>());
             } else {
@@ -56,6 +57,14 @@ record Mutant(String title, Kind kind, int firstSeed, Map<Path, List<List<String
         }
         return new Mutant(
                 lines.get(0), Kind.valueOf(kind[0]), kind.length > 1 ? Integer.parseInt(kind[1]) : 0, changes);
+    }
+
+    private static Path source(String name) {
+        return SOURCES.stream()
+                .map(module -> module.resolve(name))
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("No module has the file " + name));
     }
 
     /** Writes the changed sources into a directory. */

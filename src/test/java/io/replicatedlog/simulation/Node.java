@@ -1,11 +1,11 @@
 package io.replicatedlog.simulation;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.reading.ReadLevel;
-import io.replicatedlog.storage.Identity;
 import io.replicatedlog.streams.FaultyStore;
 import java.net.URI;
 import java.util.List;

@@ -2,15 +2,15 @@ package io.replicatedlog.simulation;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.protocol.Member;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeConfigReader;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.storage.PeerCopies;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.FaultyStore;

@@ -2,7 +2,7 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.protocol.Epoch;
+import io.replicatedlog.identity.Epoch;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.election.Membership;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import java.util.List;

@@ -2,13 +2,13 @@ package io.replicatedlog.simulation;
 
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.Miss;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.protocol.LogPosition;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PreVoteRequest;

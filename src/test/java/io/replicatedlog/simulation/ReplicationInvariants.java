@@ -3,14 +3,14 @@ package io.replicatedlog.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Vote;
-import io.replicatedlog.storage.Identity;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -14,13 +14,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Vote;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;

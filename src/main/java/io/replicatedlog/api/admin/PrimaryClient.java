@@ -4,7 +4,7 @@ import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.runtime.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

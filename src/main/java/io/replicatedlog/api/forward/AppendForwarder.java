@@ -13,7 +13,7 @@ import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
-import io.replicatedlog.protocol.Member;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.PostConstruct;

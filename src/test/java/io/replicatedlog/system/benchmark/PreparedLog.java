@@ -1,13 +1,13 @@
 package io.replicatedlog.system.benchmark;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.storage.IdentityFile;
 import io.replicatedlog.system.fixture.LibertyNode;
 import java.io.IOException;
 import java.net.URI;

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.replicatedlog.backup.BackupStream;
+import io.replicatedlog.api.read.BackupStream;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.storage.IdentityStore;
 import io.replicatedlog.system.fixture.Command;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -72,6 +72,7 @@ class ClusterScriptTest {
         Files.createDirectories(checkout.resolve("src/main"));
         write("pom.xml", "");
         write("server/pom.xml", "");
+        Files.createDirectories(checkout.resolve("store/src/main"));
         Files.createDirectories(checkout.resolve("clients/java/src/main"));
         Files.createDirectories(checkout.resolve("clients/cli/src/main"));
         Files.createDirectory(checkout.resolve("target"));

@@ -188,6 +188,7 @@ class OnlyTheJarIT {
                 "--exclude-standard",
                 "--",
                 "src/main",
+                "store/src",
                 "clients/java/src",
                 "clients/cli/src");
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityFile;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;

@@ -2,13 +2,13 @@ package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;

@@ -1,4 +1,4 @@
-package io.replicatedlog.protocol;
+package io.replicatedlog.identity;
 
 import java.util.Map;
 import java.util.UUID;

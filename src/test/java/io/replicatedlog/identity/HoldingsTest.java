@@ -1,4 +1,4 @@
-package io.replicatedlog.protocol;
+package io.replicatedlog.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

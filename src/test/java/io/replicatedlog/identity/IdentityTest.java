@@ -1,15 +1,10 @@
-package io.replicatedlog.storage;
+package io.replicatedlog.identity;
 
 import static io.replicatedlog.log.SampleRecords.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.protocol.Vote;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;

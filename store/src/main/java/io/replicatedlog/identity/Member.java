@@ -1,4 +1,4 @@
-package io.replicatedlog.protocol;
+package io.replicatedlog.identity;
 
 import java.net.URI;
 import java.util.List;

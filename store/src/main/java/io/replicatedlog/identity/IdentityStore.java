@@ -1,4 +1,4 @@
-package io.replicatedlog.storage;
+package io.replicatedlog.identity;
 
 import java.util.UUID;
 import java.util.function.UnaryOperator;

@@ -1,11 +1,6 @@
-package io.replicatedlog.storage;
+package io.replicatedlog.identity;
 
 import io.replicatedlog.log.Log;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Holdings;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.protocol.Vote;
 import java.net.URI;
 import java.util.Comparator;
 import java.util.Optional;

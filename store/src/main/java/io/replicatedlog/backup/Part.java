@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  * @param previousEpoch the epoch of the entry before; 0 for none
  * @param recordVersion the highest version of the records
  */
-record Part(UUID log, long from, long previousEpoch, int recordVersion) {
+public record Part(UUID log, long from, long previousEpoch, int recordVersion) {
 
     private static final int BEGIN = 0x89524C42;
     static final int END = 0x89524C45;
@@ -47,7 +47,7 @@ record Part(UUID log, long from, long previousEpoch, int recordVersion) {
     }
 
     /** The header with its checksum. */
-    ByteBuffer encode() {
+    public ByteBuffer encode() {
         ByteBuffer bytes = ByteBuffer.allocate(BEGIN_BYTES)
                 .putInt(BEGIN + recordVersion - 1)
                 .putLong(log.getMostSignificantBits())
@@ -83,7 +83,7 @@ record Part(UUID log, long from, long previousEpoch, int recordVersion) {
      *
      * @param part the checksum of all bytes before; updated with those of the end
      */
-    static ByteBuffer end(long end, CRC32C part) {
+    public static ByteBuffer end(long end, CRC32C part) {
         ByteBuffer bytes = ByteBuffer.allocate(END_BYTES).putInt(END).putLong(end);
         part.update(bytes.array(), 0, bytes.position());
         return bytes.putInt((int) part.getValue()).flip();

@@ -1,13 +1,10 @@
-package io.replicatedlog.storage;
+package io.replicatedlog.identity;
 
 import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.Disk;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.protocol.Vote;
 import java.io.IOException;
 import java.net.URI;
 import java.util.LinkedHashMap;
@@ -25,7 +22,7 @@ import java.util.function.UnaryOperator;
  */
 public final class IdentityFile implements IdentityStore {
 
-    static final String NAME = "identity";
+    public static final String NAME = "identity";
 
     private static final String HEADING = "replicated-log identity 5";
 
@@ -107,7 +104,7 @@ public final class IdentityFile implements IdentityStore {
      * The failure of a write, until a later one succeeds. A full disk that only lacks the space for a higher committed
      * offset is no failure: the node works without that offset.
      */
-    Optional<StorageException> failure() {
+    public Optional<StorageException> failure() {
         return failure;
     }
 

@@ -1,4 +1,4 @@
-package io.replicatedlog.storage;
+package io.replicatedlog.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
@@ -10,10 +10,6 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.Seeds;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.Member;
-import io.replicatedlog.protocol.Members;
-import io.replicatedlog.protocol.Vote;
 import java.io.IOException;
 import java.net.URI;
 import java.util.ArrayList;

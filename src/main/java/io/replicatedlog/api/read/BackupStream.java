@@ -1,9 +1,10 @@
-package io.replicatedlog.backup;
+package io.replicatedlog.api.read;
 
+import io.replicatedlog.backup.Part;
+import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.LogPages;
-import io.replicatedlog.storage.IdentityStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.replicatedlog.storage;
+package io.replicatedlog.identity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,19 +7,19 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /** Text whose last line is the CRC-32C of the lines before. */
-final class CheckedText {
+public final class CheckedText {
 
     private static final String CHECKSUM = "crc32c ";
 
     private CheckedText() {}
 
     /** @param lines each with its line end */
-    static byte[] encode(String lines) {
+    public static byte[] encode(String lines) {
         return (lines + checksum(lines)).getBytes(UTF_8);
     }
 
     /** The lines before the checksum; empty if the checksum does not match. */
-    static Optional<String> decode(byte[] content) {
+    public static Optional<String> decode(byte[] content) {
         String text = new String(content, UTF_8);
         int end = text.lastIndexOf(CHECKSUM);
         return end >= 0 && text.substring(end).equals(checksum(text.substring(0, end)))

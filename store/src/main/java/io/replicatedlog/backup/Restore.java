@@ -1,13 +1,13 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.storage.Identity;
-import io.replicatedlog.storage.IdentityFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
