@@ -131,6 +131,12 @@
       <version>${slf4j.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- MutantTest runs tests against changed classes. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-java</artifactId>

@@ -1,5 +1,6 @@
 package io.replicatedlog.primary;
 
+import static io.replicatedlog.primary.SampleNodes.nodeId;
 import static io.replicatedlog.primary.SampleNodes.secondary;
 import static io.replicatedlog.primary.SamplePrimary.FIRST;
 import static io.replicatedlog.primary.SamplePrimary.MEMBERS;
@@ -81,6 +82,19 @@ class PrimaryLogRefillTest {
         node.answerIncomplete(1, FIRST, 0, REFILL);
 
         assertThat(confirmedToTheFirst()).isEqualTo(REFILL);
+    }
+
+    /** A candidate truncates an incomplete append, and must not seem to have an old copy of its disk afterwards. */
+    @Test
+    void shouldReportOnlyWholeAppendsAsAcknowledged() {
+        node.establish(FIRST);
+        node.append("a", 1);
+        node.append(keyed("", 1, "b", "c"));
+
+        node.acknowledge(1, FIRST, 2);
+
+        assertThat(node.read(new ReplicationProgress.Call(0, 0, 0)).acknowledged())
+                .containsEntry(nodeId(1), 1L);
     }
 
     private long confirmedToTheFirst() {

@@ -23,6 +23,11 @@ final class HookedLog implements InvocationHandler {
         return (Log) Proxy.newProxyInstance(Log.class.getClassLoader(), new Class<?>[] {Log.class}, this);
     }
 
+    /** The log without the hooks. */
+    Log target() {
+        return target;
+    }
+
     /** Runs the hook before and after every call from now on. */
     void everywhere(Runnable hook) {
         everywhere = hook;

@@ -2,7 +2,10 @@ package io.replicatedlog.secondary;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.log.Log;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A replica whose primary has trimmed its log. */
@@ -34,6 +37,19 @@ class ReplicaTrimTest extends ReplicaFixture {
         assertThat(replica.status().committed()).isEqualTo(6);
         assertThat(identity.load().isComplete()).isTrue();
         assertThat(receive(batch(FIRST, 1, 6, "g")).end()).isEqualTo(7);
+    }
+
+    /** After a crash in between, a shorter log with the old start would lack entries that the node has acknowledged. */
+    @Test
+    void shouldKeepItsEntriesUntilTheNewStartIsStored() {
+        receive(batch(FIRST, 0, 0, "ab").members(MEMBERS));
+        Log storage = hooks.target();
+        Set<String> ranges = new LinkedHashSet<>();
+        hooks.everywhere(() -> ranges.add(storage.start() + " to " + storage.end()));
+
+        receive(batch(FIRST, 1, 5, "").logStart(5));
+
+        assertThat(ranges).containsExactly("0 to 2", "5 to 5");
     }
 
     @Test

@@ -72,7 +72,10 @@ final class LogInvariants {
     private void checkStart() {
         long lowest = lowestStart;
         lowestStart = node.log().start();
-        assertThat(lowestStart).as("the start of the log of %s", node).isBetween(lowest, node.committed());
+        if (lowestStart < lowest || lowestStart > node.committed()) { // AssertJ is too slow for each step
+            throw new AssertionError("The log of " + node + " starts at " + lowestStart + ", not between " + lowest
+                    + " and " + node.committed());
+        }
     }
 
     /** Checks that a primary that trims its log keeps what the settings require, also after jumps of clocks. */

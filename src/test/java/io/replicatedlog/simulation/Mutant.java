@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -16,36 +17,53 @@ import java.util.stream.Stream;
 
 /**
  * A fault in a copy of the product's source. The files below {@code src/test/resources/mutants} list the mutants, with
- * an empty line between two of them. Each mutant has a title, the kind of the runs that find it, and changes as in a
- * patch: lines with {@code +} replace the lines with {@code -}, and a space marks unchanged lines. White space does not
- * count. {@code @@} separates two changes of a file.
+ * an empty line between two of them:
  *
- * @param firstSeed the first seed of the search; for a rare failure, a seed shortly before the one that shows it
+ * <pre>
+ * a title
+ * FILE, try seed 14
+ * test log.InMemoryLogTest#shouldTrim
+ * --- log/InMemoryLog.java
+ * -old line
+ * +new line
+ * </pre>
+ *
+ * <p>The seed and the test are optional. In the patch, lines with {@code +} replace the lines with {@code -}, and a
+ * space marks unchanged lines. White space does not count. {@code @@} separates two changes of a file.
+ *
+ * @param list the file that lists this mutant
+ * @param kind of the runs that find the fault
+ * @param hint the seed to try first; an outdated one only costs time
+ * @param test a directed test that fails with a fault which few seeds show
  */
-record Mutant(String title, Kind kind, int firstSeed, Map<Path, List<List<String>>> changes) {
+record Mutant(
+        Path list, String title, Kind kind, int hint, Optional<String> test, Map<Path, List<List<String>>> changes) {
 
     private static final Path FAULTS = Path.of("src/test/resources/mutants");
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java/io/replicatedlog"), Path.of("store/src/main/java/io/replicatedlog"));
-    private static final String FROM_SEED = " from seed ";
+    private static final String HINT = ", try seed ";
+    private static final String TEST = "test ";
 
     static Stream<Mutant> all() throws IOException {
         List<Mutant> all = new ArrayList<>();
         try (Stream<Path> files = Files.list(FAULTS)) {
             for (Path file : files.sorted().toList()) {
                 for (String fault : Files.readString(file).strip().split("\n\n")) {
-                    all.add(parse(fault.lines().toList()));
+                    all.add(parse(file, fault.lines().toList()));
                 }
             }
         }
         return all.stream();
     }
 
-    private static Mutant parse(List<String> lines) {
-        String[] kind = lines.get(1).split(FROM_SEED);
+    private static Mutant parse(Path list, List<String> lines) {
+        String[] kind = lines.get(1).split(HINT);
+        Optional<String> test =
+                Optional.of(lines.get(2)).filter(line -> line.startsWith(TEST)).map(line -> line.substring(TEST.length()));
         Map<Path, List<List<String>>> changes = new LinkedHashMap<>();
         List<List<String>> ofFile = null;
-        for (String line : lines.subList(2, lines.size())) {
+        for (String line : lines.subList(test.isPresent() ? 3 : 2, lines.size())) {
             if (line.startsWith("--- ")) {
                 ofFile = new ArrayList<>(List.of(new ArrayList<>()));
                 changes.put(source(line.substring(4)), ofFile);
@@ -55,8 +73,8 @@ record Mutant(String title, Kind kind, int firstSeed, Map<Path, List<List<String
                 ofFile.get(ofFile.size() - 1).add(line);
             }
         }
-        return new Mutant(
-                lines.get(0), Kind.valueOf(kind[0]), kind.length > 1 ? Integer.parseInt(kind[1]) : 0, changes);
+        int hint = kind.length > 1 ? Integer.parseInt(kind[1]) : 0;
+        return new Mutant(list, lines.get(0), Kind.valueOf(kind[0]), hint, test, changes);
     }
 
     private static Path source(String name) {
@@ -65,6 +83,13 @@ record Mutant(String title, Kind kind, int firstSeed, Map<Path, List<List<String
                 .filter(Files::exists)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("No module has the file " + name));
+    }
+
+    /** Replaces the hint in the file that lists this mutant. */
+    void writeHint(int seed) throws IOException {
+        List<String> lines = Files.readAllLines(list);
+        lines.set(lines.indexOf(title) + 1, kind + (seed == 0 ? "" : HINT + seed));
+        Files.writeString(list, String.join("\n", lines) + "\n");
     }
 
     /** Writes the changed sources into a directory. */

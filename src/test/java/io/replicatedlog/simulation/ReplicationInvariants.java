@@ -67,13 +67,12 @@ final class ReplicationInvariants {
      */
     void checkEpoch() {
         if (node.isUp()) {
-            invariants.check(() -> assertThat(node.process()
-                            .primaryLog()
-                            .currentEpoch()
-                            .map(Epoch::number)
-                            .orElse(Long.MAX_VALUE))
-                    .as("the epoch in which %s is the primary", node)
-                    .isGreaterThanOrEqualTo(node.identity().epoch()));
+            invariants.check(() -> node.process().primaryLog().currentEpoch().ifPresent(epoch -> {
+                if (epoch.number() < node.identity().epoch()) { // AssertJ is too slow for each step
+                    throw new AssertionError(node + " is the primary in " + epoch + ", but has voted in epoch "
+                            + node.identity().epoch());
+                }
+            }));
         }
     }
 

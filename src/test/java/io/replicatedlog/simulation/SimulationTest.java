@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SimulationTest {
 
     /** The number of seeds for each kind; {@code -Pexhaustive} sets a higher one. */
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 30);
+    static final int SEEDS = Integer.getInteger("simulation.seeds", 30);
 
     @ParameterizedTest
     @EnumSource
