@@ -256,11 +256,23 @@
         </configuration>
       </plugin>
 
-      <!-- The client's jar is also this artifact's classifier "client", for programs that depend on that. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
+          <!-- Benchmarks use the fixtures of the tests, so they are compiled and linted with them. Only -Dit.test runs one. -->
+          <execution>
+            <id>benchmarks</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${source.folder}/benchmarks/java</source>
+              </sources>
+            </configuration>
+          </execution>
+          <!-- The client's jar is also this artifact's classifier "client", for programs that depend on that. -->
           <execution>
             <id>client</id>
             <phase>package</phase>
@@ -426,6 +438,8 @@
           <systemPropertyVariables>
             <simulation.seeds>${simulation.seeds}</simulation.seeds>
           </systemPropertyVariables>
+          <!-- Lincheck extends the boot class path, about which a JVM that shares classes prints a warning. -->
+          <argLine>-Xshare:off @{argLine}</argLine>
           <!-- The package of the longest, the simulation, comes early. -->
           <forkCount>2</forkCount>
           <runOrder>reversealphabetical</runOrder>

@@ -81,25 +81,6 @@
     <finalName>replicated-log-connector</finalName>
 
     <plugins>
-      <!-- The tests borrow a class from those of the server. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.build.testSourceDirectory}</root>
-                <root>${project.parent.basedir}/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/replicatedlog/connector/**</include>
-                <include>io/replicatedlog/runtime/LogLines.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
         <executions>

@@ -87,32 +87,29 @@
     <finalName>replicated-log-client</finalName>
 
     <plugins>
+      <!-- The module's descriptor has a folder and a compilation of its own. The module optionally requires two jars of MicroProfile that
+           declare no module name, and the compiler plugin would warn about those in every build. -->
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
         <executions>
           <execution>
-            <id>default-compile</id>
+            <id>module-descriptor</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
             <configuration>
-              <compilerArgs combine.children="append">
-                <!-- MicroProfile's jars have no module descriptors, and users of the package "cdi" require the platform themselves. -->
-                <arg>-Xlint:-requires-automatic,-exports,-missing-explicit-ctor</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <!-- The tests borrow two classes from those of the server. -->
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <useModulePath>false</useModulePath>
-              <compileSourceRoots>
-                <root>${project.build.testSourceDirectory}</root>
-                <root>${project.parent.basedir}/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>io/replicatedlog/client/**</include>
-                <include>io/replicatedlog/Seeds.java</include>
-                <include>io/replicatedlog/runtime/LogLines.java</include>
-              </testIncludes>
+              <target>
+                <property name="module" location="${project.build.directory}/module"/>
+                <mkdir dir="${module}"/>
+                <javac srcdir="src/main/module:src/main/java" destdir="${module}" modulepathref="maven.compile.classpath"
+                       release="${maven.compiler.release}" encoding="UTF-8" includeantruntime="false">
+                  <compilerarg line="--module-version ${project.version}"/>
+                </javac>
+                <zip destfile="${project.build.directory}/${project.build.finalName}.jar" update="true"
+                     basedir="${module}" includes="module-info.class" modificationtime="${project.build.outputTimestamp}"/>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -120,7 +117,6 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <useModulePath>false</useModulePath>
           <excludesFile>src/test/inapplicable-tests.txt</excludesFile>
           <forkCount>2</forkCount>
         </configuration>

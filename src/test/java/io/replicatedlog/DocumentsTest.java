@@ -56,6 +56,7 @@ class DocumentsTest {
                         "src/main",
                         "store/src",
                         "src/test/java",
+                        "src/benchmarks",
                         "clients/java/src",
                         "monitoring",
                         "kube",

@@ -57,7 +57,7 @@ class OperationTest {
                     .filter(command -> known.contains(command.split(" ")[0]))
                     .forEach(command -> commands.add("./" + script + " " + command));
         }
-        try (Stream<Path> benchmarks = Files.list(Path.of("src/test/java/io/replicatedlog/system/benchmark"))) {
+        try (Stream<Path> benchmarks = Files.list(Path.of("src/benchmarks/java/io/replicatedlog/system/benchmark"))) {
             benchmarks
                     .flatMap(file -> found(OPTION, Text.of(file)))
                     .forEach(option -> commands.add("./lab bench -D" + option));

@@ -59,8 +59,9 @@ record Mutant(
 
     private static Mutant parse(Path list, List<String> lines) {
         String[] kind = lines.get(1).split(HINT);
-        Optional<String> test =
-                Optional.of(lines.get(2)).filter(line -> line.startsWith(TEST)).map(line -> line.substring(TEST.length()));
+        Optional<String> test = Optional.of(lines.get(2))
+                .filter(line -> line.startsWith(TEST))
+                .map(line -> line.substring(TEST.length()));
         Map<Path, List<List<String>>> changes = new LinkedHashMap<>();
         List<List<String>> ofFile = null;
         for (String line : lines.subList(test.isPresent() ? 3 : 2, lines.size())) {

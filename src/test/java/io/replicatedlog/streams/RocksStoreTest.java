@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,6 +112,7 @@ class RocksStoreTest {
 
     /** The store checks the free space first, but this one write is larger than all of it. */
     @Test
+    @Tag("exhaustive")
     void shouldKeepItsContentIfAWriteFillsTheDisk() {
         String disk = data.toString();
         assumeTrue(

@@ -20,6 +20,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,6 +57,7 @@ class DirectoryDiskTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void shouldReportAMissingWritePermission() throws IOException {
         Path directory = Files.createDirectory(parent.resolve("closed"));
         assumeTrue(directory.toFile().setWritable(false) && !Files.isWritable(directory), "root may write everywhere");

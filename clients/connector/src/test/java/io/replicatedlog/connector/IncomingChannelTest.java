@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.client.consumer.Delivery;
-import io.replicatedlog.runtime.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

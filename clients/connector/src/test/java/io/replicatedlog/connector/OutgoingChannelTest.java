@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.Appended;
 import io.replicatedlog.connector.ScriptedLog.Append;
-import io.replicatedlog.runtime.LogLines;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

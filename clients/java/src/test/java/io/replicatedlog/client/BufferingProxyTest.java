@@ -9,7 +9,6 @@ import io.replicatedlog.client.LogEvent.Trimmed;
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.internal.events.PageConnection;
 import io.replicatedlog.client.internal.http.Reply;
-import io.replicatedlog.runtime.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

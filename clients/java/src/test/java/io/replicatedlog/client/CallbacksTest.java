@@ -9,7 +9,6 @@ import io.replicatedlog.client.internal.threads.ClientThreads;
 import io.replicatedlog.client.internal.threads.Completions;
 import io.replicatedlog.client.internal.threads.Stage;
 import io.replicatedlog.client.internal.threads.SystemTime;
-import io.replicatedlog.runtime.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

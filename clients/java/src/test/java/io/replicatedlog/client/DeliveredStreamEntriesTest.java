@@ -3,13 +3,13 @@ package io.replicatedlog.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.Seeds;
 import io.replicatedlog.client.LogEvent.Entry;
 import io.replicatedlog.client.LogEvent.Trimmed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class DeliveredStreamEntriesTest {
@@ -108,7 +108,8 @@ class DeliveredStreamEntriesTest {
     /** Connections break anywhere, also at nodes that are behind, and the log is trimmed. */
     @Test
     void shouldSkipAndRepeatNothing() {
-        Seeds.each(2_000, random -> {
+        assertThat(LongStream.range(0, 2_000)).allSatisfy(seed -> {
+            Random random = new Random(seed);
             DeliveredStreamEntries any = new DeliveredStreamEntries(Position.START);
             TreeSet<Long> stream = new TreeSet<>();
             List<Long> received = new ArrayList<>();

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.ScriptedNodes.Sent;
-import io.replicatedlog.runtime.LogLines;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,6 @@ import io.replicatedlog.client.LogEvent.Entry;
 import io.replicatedlog.client.LogEvent.Trimmed;
 import io.replicatedlog.client.ScriptedNodes.Sent;
 import io.replicatedlog.client.internal.http.BearerToken;
-import io.replicatedlog.runtime.LogLines;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An implementation of others reads the evidence: the library of Go's checksum database, as Debian installs it. */
 @Timeout(120)
+@Tag("exhaustive")
 class GoChecksumDatabaseTest {
 
     private static final Path GOPATH = Path.of("/usr/share/gocode");

@@ -14,9 +14,11 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The public vectors of transparency-dev/merkle. They have a licence of their own, and lie beside the project. */
+@Tag("exhaustive")
 class MerkleVectorsTest {
 
     private static final Path VECTORS = ProjectRoot.resolve("../shared/merkle-vectors");
