@@ -528,7 +528,7 @@
                       </manifest>
                       <fileset dir="${commands}/classes" includes="io/replicatedlog/cli/**"/>
                       <fileset dir="../clients/java/target/classes" includes="io/**"/>
-                      <fileset dir="${project.build.outputDirectory}" includes="io/**"/>
+                      <fileset dir="../store/target/classes" includes="io/**"/>
                       <restrict>
                         <archives>
                           <zips>
