@@ -106,6 +106,10 @@ final class ProductCopy extends URLClassLoader {
                                     .selectors(selectClass(loadClass(PROJECT + name[0])))
                                     .filters(EngineFilter.includeEngines("junit-jupiter"), byName)
                                     .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
+                                    // A fault can make a test wait forever.
+                                    .configurationParameter("junit.jupiter.execution.timeout.default", "60s")
+                                    .configurationParameter(
+                                            "junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
                                     .build(),
                             results);
         }
