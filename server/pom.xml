@@ -41,6 +41,13 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Its classes are copied into target/classes (see "resources"), so the WAR needs no jar of them. -->
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-store</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>jakarta.platform</groupId>
       <artifactId>jakarta.jakartaee-api</artifactId>
@@ -124,6 +131,12 @@
       <version>${slf4j.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- MutantTest runs tests against changed classes. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-java</artifactId>
@@ -202,6 +215,17 @@
     <finalName>replicated-log</finalName>
     <directory>../target</directory>
 
+    <resources>
+      <resource>
+        <directory>${source.folder}/main/resources</directory>
+      </resource>
+      <!-- Users' scripts run BackupCommand with target/classes as the whole class path. As resources, the copies also follow each change in
+           `mvn liberty:dev`. -->
+      <resource>
+        <directory>../store/target/classes</directory>
+      </resource>
+    </resources>
+
     <plugins>
       <plugin>
         <artifactId>maven-war-plugin</artifactId>
@@ -232,11 +256,23 @@
         </configuration>
       </plugin>
 
-      <!-- The client's jar is also this artifact's classifier "client", for programs that depend on that. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
+          <!-- Benchmarks use the fixtures of the tests, so they are compiled and linted with them. Only -Dit.test runs one. -->
+          <execution>
+            <id>benchmarks</id>
+            <goals>
+              <goal>add-test-source</goal>
+            </goals>
+            <configuration>
+              <sources>
+                <source>${source.folder}/benchmarks/java</source>
+              </sources>
+            </configuration>
+          </execution>
+          <!-- The client's jar is also this artifact's classifier "client", for programs that depend on that. -->
           <execution>
             <id>client</id>
             <phase>package</phase>
@@ -306,6 +342,23 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <version>${maven-antrun-plugin.version}</version>
         <executions>
+          <!-- Copying resources leaves a deleted class of the store behind. And after a class has moved from here to the store, the compiler
+               deletes the copy as its own outdated result. -->
+          <execution>
+            <id>classes-of-the-store</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <sync todir="${project.build.outputDirectory}">
+                  <fileset dir="../store/target/classes"/>
+                  <preserveintarget excludes="io/replicatedlog/log/** io/replicatedlog/identity/** io/replicatedlog/backup/**"/>
+                </sync>
+              </target>
+            </configuration>
+          </execution>
           <!-- The runtime's script cannot read server.env in a directory whose name has a space. -->
           <execution>
             <id>paths-with-spaces</id>
@@ -385,6 +438,8 @@
           <systemPropertyVariables>
             <simulation.seeds>${simulation.seeds}</simulation.seeds>
           </systemPropertyVariables>
+          <!-- Lincheck extends the boot class path, about which a JVM that shares classes prints a warning. -->
+          <argLine>-Xshare:off @{argLine}</argLine>
           <!-- The package of the longest, the simulation, comes early. -->
           <forkCount>2</forkCount>
           <runOrder>reversealphabetical</runOrder>
@@ -473,7 +528,7 @@
                       </manifest>
                       <fileset dir="${commands}/classes" includes="io/replicatedlog/cli/**"/>
                       <fileset dir="../clients/java/target/classes" includes="io/**"/>
-                      <fileset dir="${project.build.outputDirectory}" includes="io/**"/>
+                      <fileset dir="../store/target/classes" includes="io/**"/>
                       <restrict>
                         <archives>
                           <zips>

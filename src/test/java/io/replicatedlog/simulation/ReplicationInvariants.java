@@ -3,14 +3,14 @@ package io.replicatedlog.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
+import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
-import io.replicatedlog.protocol.Epoch;
-import io.replicatedlog.protocol.LogPosition;
-import io.replicatedlog.protocol.Vote;
-import io.replicatedlog.storage.Identity;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,13 +67,12 @@ final class ReplicationInvariants {
      */
     void checkEpoch() {
         if (node.isUp()) {
-            invariants.check(() -> assertThat(node.process()
-                            .primaryLog()
-                            .currentEpoch()
-                            .map(Epoch::number)
-                            .orElse(Long.MAX_VALUE))
-                    .as("the epoch in which %s is the primary", node)
-                    .isGreaterThanOrEqualTo(node.identity().epoch()));
+            invariants.check(() -> node.process().primaryLog().currentEpoch().ifPresent(epoch -> {
+                if (epoch.number() < node.identity().epoch()) { // AssertJ is too slow for each step
+                    throw new AssertionError(node + " is the primary in " + epoch + ", but has voted in epoch "
+                            + node.identity().epoch());
+                }
+            }));
         }
     }
 
