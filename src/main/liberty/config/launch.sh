@@ -49,6 +49,9 @@ store() { absolute "$1" "$node_output" "$SERVER_CONFIG_DIR/resources/security" "
 # The server's script expands the variable.
 JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
 
+# The code that compiler.directives lists is busy only during the start. Optimizing it would take processor time from the start.
+JVM_ARGS="-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=\"\$SERVER_CONFIG_DIR/compiler.directives\" $JVM_ARGS"
+
 # Libraries of the server change the case of names by the rules of the language: in Turkish they find no variable with an I.
 # The last option counts, and Java reads _JAVA_OPTIONS after all others.
 english='-Duser.language=en -Duser.country=US'

@@ -29,7 +29,7 @@
 
   <!-- Hidden messages go to trace.log. -->
   <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"
-           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I,SRVE0315E,RESTEASY002130"/>
+           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I,CWOWB1009W,SRVE0315E,RESTEASY002130"/>
 
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the
@@ -68,10 +68,14 @@
   <mpMetrics authentication="false"/>
   <monitor filter="JVM,ThreadPool"/>
 
-  <!-- A token is all that counts: no cookie stands for it. The key file that the platform makes for such cookies wants a
-       password, and opens nothing. -->
-  <webAppSecurity singleSignonEnabled="false"/>
+  <!-- mpMetrics starts the platform's security service, which creates keys for its cookies and needs a password for them. The node
+       checks tokens itself, so these keys protect nothing. -->
   <ltpa keysPassword="unused"/>
+
+  <!-- A shorter start. No library has beans, so none is searched for them. The generator of plugin-cfg.xml, a file for IBM HTTP
+       Server, has no switch; without a web container it never starts. -->
+  <cdi enableImplicitBeanArchives="false"/>
+  <pluginConfiguration webContainer.target="(type=none)"/>
 
   <!-- No proxy in front is trusted to say who the client is. -->
   <httpDispatcher enableWelcomePage="false" trustedHeaderOrigin="none" trustedSensitiveHeaderOrigin="none"/>
