@@ -12,6 +12,7 @@ import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
+import io.replicatedlog.system.fixture.SharedSecuredCluster;
 import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,7 +26,6 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -45,6 +45,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -52,6 +53,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each way to hold a thread of a node, against three nodes with TLS and tokens: heartbeats, replication and other
  * clients go on. A new route or call that can wait for something outside the node gets a row in {@link #ways}.
  */
+@ExtendWith(SharedSecuredCluster.class)
 class BlockedThreadsIT {
 
     /** More than twice the normal number of threads. */
@@ -78,11 +80,8 @@ class BlockedThreadsIT {
     }
 
     @BeforeAll
-    static void start() throws Exception {
-        cluster = new SecuredCluster(
-                "blocked-threads",
-                Map.of("REPLICATEDLOG_TESTING_API_ENABLED", "true", "REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000"));
-        cluster.start();
+    static void start(SecuredCluster shared) throws Exception {
+        cluster = shared;
         Member first = cluster.awaitPrimary();
         endless = dripWithoutEnd(cluster.members.stream()
                 .filter(member -> member != first)
@@ -104,7 +103,6 @@ class BlockedThreadsIT {
                     .isEqualTo("HTTP/1.1 408");
         } finally {
             DRIPS.shutdownNow();
-            cluster.close();
         }
     }
 
