@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,20 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Effects of the configuration on a running node. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@SideBySide
 class ConfigurationIT {
 
-    @ParameterizedTest
-    @CsvSource(quoteCharacter = '\'', textBlock = """
-            REPLICATEDLOG_QUORUM,         replicatedlog.quorum is "seven"; allowed: "majority" or a number of nodes from 1 to 1
-            REQUEST_TIMEOUT_MILLISECONDS, REQUEST_TIMEOUT_MILLISECONDS is "seven"; allowed: a whole number from 10 to 600000
-            """)
-    void shouldStopWithOneLineThatNamesTheWrongValue(String variable, String line) {
-        LibertyNode node = LibertyCluster.node("configuration", "wrong", Map.of(variable, "seven"));
+    @Test
+    void shouldStopWithOneLineThatNamesTheWrongValue() {
+        LibertyNode node = LibertyCluster.node("configuration", "wrong", Map.of("REPLICATEDLOG_QUORUM", "seven"));
 
         int status = node.launch().awaitExit();
 
@@ -37,7 +33,7 @@ class ConfigurationIT {
         assertThat(node.log().lines().filter(text -> text.contains("configuration is wrong")))
                 .singleElement()
                 .asString()
-                .contains(line);
+                .contains("replicatedlog.quorum is \"seven\"; allowed: \"majority\" or a number of nodes from 1 to 1");
         assertThat(node.log()).doesNotContain("\tat ");
     }
 

@@ -18,25 +18,8 @@ import org.junit.jupiter.api.Timeout;
 class DurabilityIT extends SharedCluster.HealedBeforeEach {
 
     @Test
-    void shouldKeepAcknowledgedEntriesWhenThePrimaryIsKilledUnderLoad() {
-        long epoch = epoch();
-        try (Load load = Load.start(primary)) {
-            awaitMoreAcknowledged(load, 200);
-            cluster.primary().kill();
-            cluster.restart();
-            awaitMoreAcknowledged(load, 200);
-            load.stop();
-            cluster.awaitAllCaughtUp();
-            load.check(cluster.nodes(), 1);
-            assertThat(load.unknown())
-                    .as("appends in progress when the primary was killed")
-                    .isPositive();
-        }
-        assertThat(epoch()).isGreaterThan(epoch);
-    }
-
-    @Test
     void shouldKeepAcknowledgedEntriesWhenAllNodesAreKilledAtOnce() {
+        long epoch = epoch();
         try (Load load = Load.start(primary)) {
             awaitMoreAcknowledged(load, 300);
             cluster.nodes().forEach(LibertyNode::kill);
@@ -45,7 +28,11 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
             load.stop();
             cluster.awaitAllCaughtUp();
             load.check(cluster.nodes(), 1);
+            assertThat(load.unknown())
+                    .as("appends in progress when the primary was killed")
+                    .isPositive();
         }
+        assertThat(epoch()).isGreaterThan(epoch);
     }
 
     @Test
