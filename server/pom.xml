@@ -394,7 +394,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <workingDirectory>${project.parent.basedir}</workingDirectory>
-          <argLine>-Djava.util.logging.config.file=src/test/resources/logging.properties</argLine>
+          <argLine>-Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
           <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
           <skipTests>${skipTests}</skipTests>
           <includes>

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.system.fixture.BitFlip;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./cluster} called from another directory; {@link TutorialIT} covers the commands in README and in the tutorial. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@SideBySide
 class ClusterScriptIT {
 
     private static final int PORT = 18_900;

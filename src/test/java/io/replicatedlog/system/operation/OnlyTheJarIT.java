@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.KeyStores;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator who has only {@code replicated-log.jar}, and is not root, follows {@code docs/command-line.md}. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@SideBySide
 class OnlyTheJarIT {
 
     private static final int PORT = 18_790;

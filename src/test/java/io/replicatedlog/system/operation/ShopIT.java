@@ -14,6 +14,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.SideBySide;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.Timeout;
 /** The shop and the connector on Liberty, run by the commands of the shop's page. The tests share the servers, in their order. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SideBySide
 class ShopIT {
 
     private static final int ORDERS = 5_000;

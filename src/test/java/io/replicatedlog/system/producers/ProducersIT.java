@@ -10,6 +10,7 @@ import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real programs send through a secondary, with TLS and a token, and with the configurations of the manual. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SideBySide
 class ProducersIT {
 
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\n(.*?)```", Pattern.DOTALL);

@@ -17,6 +17,7 @@ import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.StreamInfo;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.promises.Bank.Booking;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An application on streams and the Java client: a {@link Bank} in its own process, and its {@link Balances}. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@SideBySide
 class BankIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);

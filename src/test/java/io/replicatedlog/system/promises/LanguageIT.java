@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node finds its log after the language of the machine has changed, also to one with other digits. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@SideBySide
 class LanguageIT {
 
     /** Larger than a segment: each message starts a new file, whose name has digits. */

@@ -7,6 +7,7 @@ import io.replicatedlog.system.faults.FaultyLink;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode.Place;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Progress reports of long operations: the remaining entries and the remaining time. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@SideBySide
 class ProgressIT {
 
     private static final int BATCH = 10;

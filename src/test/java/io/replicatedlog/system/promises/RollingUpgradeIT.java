@@ -10,6 +10,7 @@ import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rolling upgrade: nodes of a recorded release and of this one form a cluster, with either of them as the primary. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@SideBySide
 class RollingUpgradeIT {
 
     private static final List<String> WATCHED =

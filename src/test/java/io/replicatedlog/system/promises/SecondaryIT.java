@@ -13,6 +13,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.SideBySide;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Replicate calls to a single secondary, including calls that do not come from a primary. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@SideBySide
 class SecondaryIT {
 
     private static final String REPLICATE = "/api/v1/internal/replicate";

@@ -13,6 +13,7 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.PublicIssuer;
 import io.replicatedlog.system.fixture.RawHttp;
+import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code server run} with a secret, tokens and TLS: the node is protected and reachable or it exits, and it reveals no secret. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@SideBySide
 class ProtectedStartIT {
 
     private static final int HTTPS_PORT = 18_783;
