@@ -35,6 +35,8 @@ store() { absolute "$1" "$node_output" "$SERVER_CONFIG_DIR/resources/security" "
 [ -z "${TLS_TRUST_STORE-}" ] || TLS_TRUST_STORE=$(store "$TLS_TRUST_STORE")
 [ -z "${MP_JWT_VERIFY_PUBLICKEY_LOCATION-}" ] ||
   MP_JWT_VERIFY_PUBLICKEY_LOCATION=$(absolute "$MP_JWT_VERIFY_PUBLICKEY_LOCATION" "$node_output")
+[ -z "${REPLICATEDLOG_REVOKED_FILE-}" ] ||
+  REPLICATEDLOG_REVOKED_FILE=$(absolute "$REPLICATEDLOG_REVOKED_FILE" "$node_output")
 [ -z "${MP_JWT_DECRYPT_KEY_LOCATION-}" ] ||
   MP_JWT_DECRYPT_KEY_LOCATION=$(absolute "$MP_JWT_DECRYPT_KEY_LOCATION" "$node_output")
 [ -z "${VARIABLE_SOURCE_DIRS-}" ] || VARIABLE_SOURCE_DIRS=$(

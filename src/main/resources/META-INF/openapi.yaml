@@ -938,7 +938,9 @@ components:
       scheme: bearer
       bearerFormat: JWT
       description: >-
-        Required where CLIENT_AUTHENTICATION=jwt, with one of the roles log-reader, log-writer and log-admin
+        Required where CLIENT_AUTHENTICATION=jwt, with the role log-reader, log-writer, log-backup or log-admin, or with
+        roles that name their streams, such as log-writer:order-*, log-reader:payments and log-consumer:billing.
+        The token may also be the password of Basic authentication
 
   parameters:
     w:
@@ -1349,6 +1351,10 @@ components:
           type: string
           description: The name of the stream that the entry belongs to; absent if it has none
           examples: [order-17]
+        by:
+          type: string
+          description: The name in the token of the client that appended the entry; absent if it was not recorded
+          examples: [orders]
         acks:
           type: integer
           format: int32
@@ -1848,3 +1854,6 @@ components:
         logId:
           type: string
           description: With log-replaced, the id of the present log
+        error:
+          type: string
+          description: "With a refused token, the error of RFC 6750: invalid_token or insufficient_scope"

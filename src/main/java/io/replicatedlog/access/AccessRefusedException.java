@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** The refusal of a request because of its token. The message is for the client, and quotes nothing from the token. */
-public final class AccessRefusedException extends Exception {
+public final class AccessRefusedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** The kinds of refusals, as the metric counts them. */
@@ -12,6 +12,7 @@ public final class AccessRefusedException extends Exception {
         MISSING_TOKEN,
         EXPIRED_TOKEN,
         INVALID_TOKEN,
+        REVOKED_TOKEN,
         MISSING_ROLE,
 
         /** The token may be valid: the client should send the request again. */

@@ -1,17 +1,11 @@
 package io.replicatedlog.access;
 
-import java.security.Principal;
 import java.util.Set;
 
 /**
  * A client whose token is valid. Immutable.
  *
+ * @param tokenId the claim {@code jti}; empty if the token has none
  * @param expiresMs the end of the token, in milliseconds since 1970
  */
-public record Caller(String name, Set<String> roles, long expiresMs) implements Principal {
-
-    @Override
-    public String getName() {
-        return name;
-    }
-}
+public record Caller(String name, Set<String> roles, Rights rights, String tokenId, long expiresMs) {}

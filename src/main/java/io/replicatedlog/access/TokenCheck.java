@@ -3,6 +3,7 @@ package io.replicatedlog.access;
 import static io.replicatedlog.access.AccessRefusedException.Reason.EXPIRED_TOKEN;
 import static io.replicatedlog.access.AccessRefusedException.Reason.INVALID_TOKEN;
 import static io.replicatedlog.access.AccessRefusedException.Reason.KEYS_UNAVAILABLE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWEObject;
@@ -10,6 +11,7 @@ import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.crypto.RSADecrypter;
 import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.runtime.RoleSettings;
 import io.replicatedlog.runtime.Scheduler;
 import java.net.http.HttpClient;
@@ -20,15 +22,24 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 
 /** Decides whether a token is valid, and whose it is. Never waits. Thread-safe. */
 public final class TokenCheck {
 
     /** Checking a signature takes about as long as an append, so valid tokens are remembered. Each has at most 16 KiB. */
     private static final int MAX_REMEMBERED = 1_000;
+
+    private static final int MAX_NAME_BYTES = 256;
+
+    private static final Logger LOG = Logger.getLogger(TokenCheck.class.getName());
+
+    /** The malformed roles that were logged. */
+    private final Set<String> malformed = ConcurrentHashMap.newKeySet();
 
     private final TokenSettings settings;
     private final RoleSettings roles;
@@ -65,7 +76,7 @@ public final class TokenCheck {
         return keys.firstFetch();
     }
 
-    public Caller check(String token) throws AccessRefusedException {
+    public Caller check(String token) {
         Verified verified = remembered.get(token);
         if (verified == null || verified.by() != keys.present().orElseThrow()) {
             verified = verify(token);
@@ -88,7 +99,7 @@ public final class TokenCheck {
     }
 
     /** The checks that need no key come first, so that a token which can never pass gets 401 while the issuer is down. */
-    private Verified verify(String token) throws AccessRefusedException {
+    private Verified verify(String token) {
         JWSObject signed = parse(token);
         Map<String, Object> json = signed.getPayload().toJSONObject();
         if (json == null) {
@@ -107,17 +118,41 @@ public final class TokenCheck {
         }
         String name = claims.name()
                 .orElseThrow(() -> invalid("The token has no name: it needs upn, preferred_username or sub"));
+        requireStorable(name);
         long untilMs = timeMs(json, "exp");
         if (settings.maxAgeMs > 0) {
             untilMs = Math.min(untilMs, timeMs(json, "iat") + settings.maxAgeMs);
         }
         long fromMs = Math.max(
                 json.get("nbf") == null ? 0 : timeMs(json, "nbf"), json.get("iat") == null ? 0 : timeMs(json, "iat"));
-        return new Verified(new Caller(name, claims.roles(), untilMs), fromMs, untilMs, checkSignature(signed));
+        KeySet signer = checkSignature(signed);
+        Set<String> named = claims.roles();
+        Caller caller =
+                new Caller(name, named, new Rights(named), json.get("jti") instanceof String id ? id : "", untilMs);
+        caller.rights().malformed().forEach(role -> logOnce(role, name));
+        return new Verified(caller, fromMs, untilMs, signer);
+    }
+
+    /** Each entry stores the name, and people read it in terminals and log files. */
+    private static void requireStorable(String name) {
+        if (name.getBytes(UTF_8).length > MAX_NAME_BYTES) {
+            throw invalid("The token's name is longer than " + MAX_NAME_BYTES + " bytes");
+        }
+        if (LogText.hasControls(name)) {
+            throw invalid("The token's name has a control character");
+        }
+    }
+
+    private void logOnce(String role, String name) {
+        String shown = LogText.of(role);
+        if (malformed.size() < MAX_REMEMBERED && malformed.add(shown)) {
+            LOG.warning("The role " + shown + " in the token of " + name + " is malformed, and grants nothing;"
+                    + " valid roles look like log-reader, log-writer:order-* or log-consumer:billing");
+        }
     }
 
     /** @return the keys of which one has signed the token */
-    private KeySet checkSignature(JWSObject signed) throws AccessRefusedException {
+    private KeySet checkSignature(JWSObject signed) {
         KeySet present = keys.present()
                 .orElseThrow(() -> new AccessRefusedException(
                         KEYS_UNAVAILABLE, "This node has not received the issuer's keys yet; try again in a moment"));
@@ -149,7 +184,7 @@ public final class TokenCheck {
         }
     }
 
-    private JWSObject parse(String token) throws AccessRefusedException {
+    private JWSObject parse(String token) {
         try {
             return JWSObject.parse(settings.decryption.isPresent() ? decrypt(JWEObject.parse(token)) : token);
         } catch (ParseException | RuntimeException e) {
@@ -158,7 +193,7 @@ public final class TokenCheck {
         }
     }
 
-    private String decrypt(JWEObject encrypted) throws AccessRefusedException {
+    private String decrypt(JWEObject encrypted) {
         Optional<String> id = Optional.ofNullable(encrypted.getHeader().getKeyID());
         for (Key key : settings.decryption.orElseThrow().fitting(id)) {
             if (decrypts(encrypted, key)) {
@@ -181,7 +216,7 @@ public final class TokenCheck {
     }
 
     /** Times beyond the year 9999 count as that year. */
-    private static long timeMs(Map<String, Object> claims, String name) throws AccessRefusedException {
+    private static long timeMs(Map<String, Object> claims, String name) {
         if (claims.get(name) instanceof Number seconds) {
             return 1_000 * Math.max(0, Math.min(seconds.longValue(), 253_402_300_799L));
         }

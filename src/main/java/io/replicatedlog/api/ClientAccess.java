@@ -1,16 +1,20 @@
 package io.replicatedlog.api;
 
 import static io.replicatedlog.primary.ReplicationMeters.described;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.access.AccessRefusedException;
 import io.replicatedlog.access.AccessRefusedException.Reason;
-import io.replicatedlog.access.Caller;
+import io.replicatedlog.access.Permit;
+import io.replicatedlog.access.Revocations;
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.access.TokenCheck;
 import io.replicatedlog.access.TokenSettings;
-import io.replicatedlog.http.Problem;
-import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.api.LimitedRoles.Scope;
+import io.replicatedlog.log.StreamName;
 import io.replicatedlog.protocol.HttpClients;
 import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import io.replicatedlog.runtime.OnceAMinute;
@@ -21,6 +25,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Priorities;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ContainerRequestFilter;
@@ -29,17 +34,18 @@ import jakarta.ws.rs.container.ResourceInfo;
 import jakarta.ws.rs.core.Cookie;
 import jakarta.ws.rs.core.FeatureContext;
 import jakarta.ws.rs.core.HttpHeaders;
-import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.SecurityContext;
+import jakarta.ws.rs.core.UriInfo;
 import jakarta.ws.rs.ext.Provider;
 import java.lang.annotation.Annotation;
-import java.security.Principal;
+import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.Counter;
@@ -48,7 +54,7 @@ import org.eclipse.microprofile.metrics.Tag;
 
 /**
  * Admits the requests of clients if {@code CLIENT_AUTHENTICATION=jwt}. A route needs a token with one of its
- * {@link RolesAllowed}. Only routes with {@link PermitAll} or {@link FromNodes} need none; a route without any of the
+ * {@link RolesAllowed}, or with the roles for its {@link LimitedRoles}. Only routes with {@link PermitAll} or {@link FromNodes} need none; a route without any of the
  * three is closed. Thread-safe.
  */
 @Provider
@@ -59,7 +65,9 @@ public class ClientAccess implements DynamicFeature {
 
     private static final String SCHEME = "Bearer";
     private static final long FIRST_FETCH_MS = 5_000;
-    private static final int MAX_LOGGED_CHARS = 200;
+
+    /** The request property with the {@link Permit}. */
+    private static final String PERMIT = Permit.class.getName();
 
     @Inject
     private NodeConfig config;
@@ -78,6 +86,7 @@ public class ClientAccess implements DynamicFeature {
     private final OnceAMinute<Reason> logged = new OnceAMinute<>();
 
     private Optional<String> cookie;
+    private Revocations revocations;
 
     /** Set at the start, before the server accepts requests; {@code null} without client authentication. */
     private volatile TokenCheck tokens;
@@ -93,6 +102,10 @@ public class ClientAccess implements DynamicFeature {
         if (config.access().clientAuthentication()) {
             TokenSettings given = new TokenSettings(Settings.of(settings));
             cookie = given.cookie();
+            revocations = config.access()
+                    .revokedFile()
+                    .map(file -> Revocations.follow(file, threads))
+                    .orElse(Revocations.NONE);
             tokens = new TokenCheck(
                     given,
                     config.access().roles(),
@@ -115,8 +128,16 @@ public class ClientAccess implements DynamicFeature {
             List<String> roles = find(route, RolesAllowed.class)
                     .map(allowed -> List.of(allowed.value()))
                     .orElse(List.of());
-            context.register(new Gate(this, roles), Priorities.AUTHENTICATION);
+            Optional<Scope> scope = find(route, LimitedRoles.class).map(LimitedRoles::value);
+            context.register(new Gate(this, roles, scope), Priorities.AUTHENTICATION);
         }
+    }
+
+    /** The permit of a request that was admitted. Must be called on the request's own thread. */
+    public Permit permit(HttpServletRequest request) {
+        return config.access().clientAuthentication()
+                ? (Permit) Objects.requireNonNull(request.getAttribute(PERMIT), "The route has no roles")
+                : Permit.OPEN;
     }
 
     private static <T extends Annotation> Optional<T> find(ResourceInfo route, Class<T> type) {
@@ -125,29 +146,64 @@ public class ClientAccess implements DynamicFeature {
     }
 
     /** The filter of one route. */
-    private record Gate(ClientAccess access, List<String> roles) implements ContainerRequestFilter {
+    private record Gate(ClientAccess access, List<String> roles, Optional<Scope> scope)
+            implements ContainerRequestFilter {
         @Override
         public void filter(ContainerRequestContext request) {
-            access.admit(request, roles);
-        }
-    }
-
-    private void admit(ContainerRequestContext request, List<String> roles) {
-        try {
-            Caller caller = tokens.check(token(request));
-            if (roles.stream().noneMatch(caller.roles()::contains)) {
-                throw new AccessRefusedException(
-                        Reason.MISSING_ROLE, "The token lacks the role " + String.join(" or ", roles), caller);
+            try {
+                Permit permit = access.identify(request);
+                permit.requireUnrevoked();
+                if (roles.stream().noneMatch(permit.rights()::has)) {
+                    requireLimited(permit, request.getUriInfo());
+                }
+                request.setProperty(PERMIT, permit);
+            } catch (AccessRefusedException e) {
+                request.abortWith(ProblemMapper.answer(e));
             }
-            request.setSecurityContext(
-                    new Admitted(caller, request.getSecurityContext().isSecure()));
-        } catch (AccessRefusedException e) {
-            report(request, e);
-            request.abortWith(refusal(e));
+        }
+
+        private void requireLimited(Permit permit, UriInfo uri) {
+            String unlimited = String.join(" or ", roles);
+            permit.require(scope.isPresent(), unlimited);
+            Rights rights = permit.rights();
+            switch (scope.orElseThrow()) {
+                case NO_STREAM -> permit.require(rights.hasAnyRole(), unlimited);
+                case READS_SOME -> permit.require(rights.readsSome(), unlimited);
+                case WRITES_SOME -> permit.require(rights.writesSome(), unlimited);
+                case READS_NAME -> permit.requireRead(name(uri, permit, rights.readsSome()));
+                case WRITES_NAME -> permit.requireWrite(name(uri, permit, rights.writesSome()));
+                case READS_PREFIX -> {
+                    String prefix = uri.getQueryParameters().getFirst("prefix");
+                    permit.require(prefix != null && (rights.readsSome() || StreamName.isPrefix(prefix)), unlimited);
+                    permit.requireReadOfPrefix(StreamNames.requirePrefix(prefix));
+                }
+            }
+        }
+
+        /** An invalid name gets 400, unless the token has no role of this kind at all. */
+        private String name(UriInfo uri, Permit permit, boolean hasSuchRole) {
+            String name = uri.getPathParameters().getFirst("name");
+            if (!hasSuchRole) {
+                permit.require(StreamName.isValid(name), String.join(" or ", roles));
+            }
+            return StreamNames.require(name);
         }
     }
 
-    private String token(ContainerRequestContext request) throws AccessRefusedException {
+    private Permit identify(ContainerRequestContext request) {
+        // Copied, because a refusal may come later, on another thread.
+        String method = request.getMethod();
+        String path = request.getUriInfo().getPath(false);
+        Consumer<AccessRefusedException> report = refusal -> report(method + " /api" + path, refusal);
+        try {
+            return new Permit(tokens.check(token(request)), revocations, report);
+        } catch (AccessRefusedException e) {
+            report.accept(e);
+            throw e;
+        }
+    }
+
+    private String token(ContainerRequestContext request) {
         Optional<String> token = cookie.isPresent()
                 ? Optional.ofNullable(request.getCookies().get(cookie.get())).map(Cookie::getValue)
                 : Optional.ofNullable(request.getHeaderString(HttpHeaders.AUTHORIZATION))
@@ -159,71 +215,39 @@ public class ClientAccess implements DynamicFeature {
                                 + cookie.map(name -> "Cookie: " + name + "=…").orElse("Authorization: Bearer …")));
     }
 
-    /** A token alone counts too. Empty for another scheme. */
+    /** A token alone counts too, and so does the password of Basic authentication. Empty for another scheme. */
     private static String withoutScheme(String authorization) {
         int space = authorization.indexOf(' ');
         if (space < 0) {
             return SCHEME.equalsIgnoreCase(authorization) ? "" : authorization;
         }
-        return SCHEME.equalsIgnoreCase(authorization.substring(0, space))
-                ? authorization.substring(space).strip()
-                : "";
+        String scheme = authorization.substring(0, space);
+        String credentials = authorization.substring(space).strip();
+        if ("Basic".equalsIgnoreCase(scheme)) {
+            return password(credentials);
+        }
+        return SCHEME.equalsIgnoreCase(scheme) ? credentials : "";
     }
 
-    /** The challenges are those of RFC 6750. */
-    private static Response refusal(AccessRefusedException refusal) {
-        return switch (refusal.reason()) {
-            case KEYS_UNAVAILABLE -> Problem.response(ProblemType.NOT_READY, refusal.getMessage());
-            case MISSING_TOKEN -> Problem.response(ProblemType.UNAUTHORIZED, refusal.getMessage());
-            case MISSING_ROLE -> challenge(ProblemType.FORBIDDEN, "insufficient_scope", refusal.getMessage());
-            case EXPIRED_TOKEN, INVALID_TOKEN ->
-                challenge(ProblemType.UNAUTHORIZED, "invalid_token", refusal.getMessage());
-        };
-    }
-
-    private static Response challenge(ProblemType type, String error, String why) {
-        Response response = Problem.response(type, why);
-        response.getHeaders()
-                .putSingle(
-                        HttpHeaders.WWW_AUTHENTICATE,
-                        SCHEME + " error=\"" + error + "\", error_description=\"" + why + "\"");
-        return response;
+    /** A token has no colon, but a user name may have one. */
+    private static String password(String credentials) {
+        try {
+            String pair = new String(Base64.getDecoder().decode(credentials), UTF_8);
+            return pair.substring(pair.lastIndexOf(':') + 1).strip();
+        } catch (IllegalArgumentException e) {
+            return "";
+        }
     }
 
     /** Senders hide refusals, so the operator must see them here. A browser's first request has no token. */
-    private void report(ContainerRequestContext request, AccessRefusedException refusal) {
+    private void report(String request, AccessRefusedException refusal) {
         refused.get(refusal.reason()).inc();
         if (refusal.reason() != Reason.MISSING_TOKEN && logged.isDue(refusal.reason())) {
             String whose = refusal.caller()
-                    .map(caller ->
-                            " of " + shown(caller.name()) + " " + shown(new TreeSet<>(caller.roles()).toString()))
+                    .map(caller -> " of " + caller.name() + " " + LogText.of(new TreeSet<>(caller.roles()).toString()))
                     .orElse("");
-            LOG.warning("Refused " + request.getMethod() + " "
-                    + shown(request.getUriInfo().getRequestUri().getRawPath())
-                    + whose + ", " + refusal.reason() + ": " + refusal.getMessage()
+            LOG.warning("Refused " + LogText.of(request) + whose + ", " + refusal.reason() + ": " + refusal.getMessage()
                     + " (logged once a minute; replicatedlog_refused_requests_total counts all)");
-        }
-    }
-
-    private static String shown(String text) {
-        return text.substring(0, Math.min(text.length(), MAX_LOGGED_CHARS)).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-    }
-
-    private record Admitted(Caller caller, boolean isSecure) implements SecurityContext {
-
-        @Override
-        public Principal getUserPrincipal() {
-            return caller;
-        }
-
-        @Override
-        public boolean isUserInRole(String role) {
-            return caller.roles().contains(role);
-        }
-
-        @Override
-        public String getAuthenticationScheme() {
-            return SCHEME;
         }
     }
 }

@@ -37,6 +37,9 @@ public class Forwarder {
     /** The header of a forwarded request, which must not be forwarded again. */
     public static final String FORWARDED = "Replicated-Log-Forwarded";
 
+    /** The request headers that can have a token. */
+    public static final List<String> CREDENTIALS = List.of(HttpHeaders.AUTHORIZATION, HttpHeaders.COOKIE);
+
     private static final Logger LOG = Logger.getLogger(Forwarder.class.getName());
 
     /** Response headers that are returned to the client. */

@@ -3,6 +3,7 @@ package io.replicatedlog.api;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.SEVERE;
 
+import io.replicatedlog.access.AccessRefusedException;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Problem.Appended;
@@ -47,6 +48,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
     /** The expected exceptions. No class is a subclass of another one, so the order does not matter. */
     private static final List<Rule<?>> RULES = List.of(
             on(BadRequestProblem.class, bad -> Problem.of(bad.type(), bad.getMessage())),
+            on(AccessRefusedException.class, ProblemMapper::forToken),
             on(RequestRefusedException.class, refused -> Problem.of(type(refused.reason()), refused.getMessage())),
             on(InDoubtException.class, doubt -> Problem.of(ProblemType.OUTCOME_UNKNOWN, doubt.getMessage())),
             on(LogFullException.class, full -> Problem.of(ProblemType.LOG_FULL, full.getMessage())),
@@ -157,6 +159,18 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
             case LED -> ProblemType.LED;
             case FURTHER -> ProblemType.FURTHER;
             case DIVERGED -> ProblemType.DIVERGED;
+        };
+    }
+
+    /** The errors are those of RFC 6750. */
+    private static Problem forToken(AccessRefusedException refusal) {
+        String why = refusal.getMessage();
+        return switch (refusal.reason()) {
+            case KEYS_UNAVAILABLE -> Problem.of(ProblemType.NOT_READY, why);
+            case MISSING_TOKEN -> Problem.of(ProblemType.UNAUTHORIZED, why);
+            case MISSING_ROLE -> Problem.of(ProblemType.FORBIDDEN, why).with(Problem.TOKEN_ERROR, "insufficient_scope");
+            case EXPIRED_TOKEN, INVALID_TOKEN, REVOKED_TOKEN ->
+                Problem.of(ProblemType.UNAUTHORIZED, why).with(Problem.TOKEN_ERROR, "invalid_token");
         };
     }
 

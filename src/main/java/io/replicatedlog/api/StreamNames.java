@@ -2,7 +2,7 @@ package io.replicatedlog.api;
 
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.streams.StreamName;
+import io.replicatedlog.log.StreamName;
 
 /** Checks the names of streams in requests. */
 public final class StreamNames {
@@ -20,7 +20,7 @@ public final class StreamNames {
 
     /** @throws BadRequestProblem if no name can start with this text */
     public static String requirePrefix(String prefix) {
-        if (!StreamName.isValid(prefix) && !prefix.matches("\\.{0,2}")) {
+        if (!StreamName.isPrefix(prefix)) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_STREAM,
                     "A prefix is the beginning of names, without *, such as order-; a name has " + StreamName.ALLOWED);

@@ -24,6 +24,9 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     public static final String MEDIA_TYPE = "application/problem+json";
 
+    /** The member with the reason for refusing a token. The detail of such a problem must be fit for a header. */
+    public static final String TOKEN_ERROR = "error";
+
     private static final int RETRY_AFTER_S = 1;
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
@@ -114,7 +117,11 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
     /** The headers of the response, in a new map. */
     public Map<String, String> headers() {
         Map<String, String> headers = new HashMap<>(Map.of(HttpHeaders.CONTENT_TYPE, MEDIA_TYPE));
-        if (status == 401) {
+        if (members.containsKey(TOKEN_ERROR)) {
+            headers.put(
+                    HttpHeaders.WWW_AUTHENTICATE,
+                    "Bearer error=\"" + members.getString(TOKEN_ERROR) + "\", error_description=\"" + detail + '"');
+        } else if (status == 401) {
             headers.put(HttpHeaders.WWW_AUTHENTICATE, "Bearer");
         }
         // No Retry-After if the outcome of an append is unknown: a retry may store the messages twice.

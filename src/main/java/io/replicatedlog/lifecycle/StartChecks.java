@@ -1,5 +1,6 @@
 package io.replicatedlog.lifecycle;
 
+import io.replicatedlog.access.Revocations;
 import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.runtime.AccessFiles;
@@ -26,6 +27,7 @@ public final class StartChecks {
         NodeConfig config = reader.get();
         if (config.access().clientAuthentication()) {
             TokenSettings.check(settings);
+            config.access().revokedFile().ifPresent(Revocations::read);
         }
         if (config.access().tls()) {
             new TlsStores(settings).check();

@@ -11,7 +11,7 @@ import java.util.UUID;
 /**
  * A request to append messages at consecutive offsets, all of them or none.
  *
- * @param key the client's idempotency key, at most {@link #MAX_KEY_LENGTH} printable ASCII characters; empty for none
+ * @param key the idempotency key, without a zero character; empty for none
  * @param since for a repeated append: an earlier append under this key cannot lie below this offset
  * @param messages UTF-8, at least one; not copied
  * @param w how many nodes must hold the messages
@@ -19,6 +19,7 @@ import java.util.UUID;
  * @param expectedEnds the append is refused unless the log ends at one of these offsets; empty for no condition
  * @param logId the append is refused unless the log has this id; empty for no condition
  * @param trace of the request
+ * @param writer the name of the client; empty for none
  */
 public record Append(
         String key,
@@ -28,8 +29,10 @@ public record Append(
         WriteQuorum w,
         Set<Long> expectedEnds,
         Optional<UUID> logId,
-        SpanContext trace) {
+        SpanContext trace,
+        String writer) {
 
+    /** The limit of a client's key, in printable ASCII characters. */
     public static final int MAX_KEY_LENGTH = 200;
 
     public Append {
@@ -48,7 +51,7 @@ public record Append(
             WriteQuorum w,
             Set<Long> expectedEnds,
             SpanContext trace) {
-        this(key, since, messages, AppendStreams.NONE, w, expectedEnds, Optional.empty(), trace);
+        this(key, since, messages, AppendStreams.NONE, w, expectedEnds, Optional.empty(), trace, "");
     }
 
     /** A first attempt without a trace. */

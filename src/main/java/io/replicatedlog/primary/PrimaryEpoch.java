@@ -24,6 +24,7 @@ final class PrimaryEpoch {
     private final Member self;
     private final long start;
     private final long incarnation;
+    private final long startMs;
 
     /** By receiver, the version of the member list that it has stored. */
     private final Map<Member, Members.Version> stored = new HashMap<>();
@@ -42,12 +43,14 @@ final class PrimaryEpoch {
     /**
      * @param start the end of the log when the epoch started
      * @param incarnation of the storage in which the epoch started
+     * @param startMs on the monotonic clock
      */
-    PrimaryEpoch(ElectionResult election, Member self, long start, long incarnation) {
+    PrimaryEpoch(ElectionResult election, Member self, long start, long incarnation, long startMs) {
         this.election = election;
         this.self = self;
         this.start = start;
         this.incarnation = incarnation;
+        this.startMs = startMs;
         this.members = election.members();
     }
 
@@ -61,6 +64,10 @@ final class PrimaryEpoch {
 
     long start() {
         return start;
+    }
+
+    long startMs() {
+        return startMs;
     }
 
     long incarnation() {
@@ -95,9 +102,16 @@ final class PrimaryEpoch {
         recordVersions.put(receiver, answer.recordVersion());
     }
 
-    /** Returns whether every other member and every learner has agreed to a version of records. */
-    boolean isReadByAll(int version) {
-        return members.receivers(self).stream().allMatch(node -> recordVersions.getOrDefault(node, 1) >= version);
+    /**
+     * The highest version of records that every other member and every learner has agreed to.
+     *
+     * @param ifSilent counts for a node that has not answered in this epoch
+     */
+    int readByAll(int ifSilent) {
+        return members.receivers(self).stream()
+                .mapToInt(node -> recordVersions.getOrDefault(node, ifSilent))
+                .min()
+                .orElse(Integer.MAX_VALUE);
     }
 
     /** The ids of the nodes that have sent an acknowledgement. */

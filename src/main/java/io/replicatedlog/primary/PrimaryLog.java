@@ -12,6 +12,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
@@ -56,6 +57,9 @@ import java.util.stream.IntStream;
 public final class PrimaryLog {
 
     private static final Logger LOG = Logger.getLogger(PrimaryLog.class.getName());
+
+    /** How long a new log waits for a member that has not answered yet. */
+    private static final long FIRST_ANSWERS_MS = 5_000;
 
     private final Log log;
     private final IdentityStore identity;
@@ -258,19 +262,39 @@ public final class PrimaryLog {
         if (!append.logId().orElse(logId).equals(logId)) {
             throw new OtherLogException(append.logId().orElseThrow(), logId);
         }
+        if (!append.writer().isEmpty() && log.end() == 0 && awaitsVersions()) {
+            throw new RequestRefusedException(
+                    Reason.READ_ONLY, "The new log waits for the first answer of each member; try again in a moment");
+        }
     }
 
-    /** The label of each record: the key, the stream, and the previous entry of that stream. */
+    /**
+     * A new log is established by a majority, a moment before its last member has agreed to records with writers.
+     * Without this wait, the first entries of a log would lack their writer.
+     */
+    private boolean awaitsVersions() {
+        int wanted = RecordFormat.WITH_WRITERS;
+        return identity.load().recordVersion() < wanted
+                && Math.min(settings.recordVersion(), current.readByAll(wanted)) >= wanted
+                && clock.nowMs() - current.startMs() < FIRST_ANSWERS_MS;
+    }
+
+    /** The label of each record, with as much as all members can read: key, stream, previous entry, and writer. */
     private List<byte[]> labels(Append append, StreamTails.Lookup streams) {
+        int version = identity.load().recordVersion();
+        String writer = version >= RecordFormat.WITH_WRITERS ? append.writer() : "";
         List<String> names = append.streams().names();
         if (names.isEmpty()) {
-            return Collections.nCopies(append.messages().size(), RecordFormat.label(append.key(), ""));
+            return Collections.nCopies(
+                    append.messages().size(),
+                    RecordFormat.label(append.key(), "", RecordFormat.UNKNOWN_PREVIOUS, Entry.Kind.MESSAGE, writer));
         }
-        List<Long> previous = identity.load().recordVersion() > 1
+        List<Long> previous = version > 1
                 ? tails.previous(append.streams(), streams, log.start(), log.end())
                 : Collections.nCopies(names.size(), RecordFormat.UNKNOWN_PREVIOUS);
         return IntStream.range(0, names.size())
-                .mapToObj(i -> RecordFormat.label(append.key(), names.get(i), previous.get(i)))
+                .mapToObj(i ->
+                        RecordFormat.label(append.key(), names.get(i), previous.get(i), Entry.Kind.MESSAGE, writer))
                 .toList();
     }
 
@@ -439,14 +463,16 @@ public final class PrimaryLog {
      * May force the disk: call it without a lock, after each acknowledgement.
      */
     void upgradeRecords() {
-        int highest = settings.recordVersion();
-        if (identity.load().recordVersion() >= highest) {
+        int used = identity.load().recordVersion();
+        if (used >= settings.recordVersion()) {
             return;
         }
+        int highest;
         synchronized (this) {
-            if (!isEstablished() || !current.isReadByAll(highest)) {
-                return;
-            }
+            highest = isEstablished() ? Math.min(settings.recordVersion(), current.readByAll(1)) : used;
+        }
+        if (highest <= used) {
+            return;
         }
         try {
             identity.update(before -> before.withRecords(highest));
@@ -674,7 +700,8 @@ public final class PrimaryLog {
             throw new IllegalStateException(
                     "This node followed another epoch before " + next.currentEpoch() + " started");
         }
-        PrimaryEpoch started = new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation);
+        PrimaryEpoch started =
+                new PrimaryEpoch(next, new Member(settings.url()), log.end(), incarnation, clock.nowMs());
         Members members = next.members();
         // Keys and conditions apply to all entries below the start, whichever epoch wrote them.
         window.require(log.start(), started.start(), incarnation);

@@ -55,7 +55,7 @@ public final class AccessFiles {
     }
 
     /** The messages of these exceptions are only a path. */
-    private static String reason(Exception e) {
+    public static String reason(Exception e) {
         if (e instanceof NoSuchFileException) {
             return "no such file or directory";
         }

@@ -1,6 +1,7 @@
 package io.replicatedlog.runtime;
 
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -61,9 +62,14 @@ public record NodeConfig(
      * @param clientAuthentication whether clients must authenticate
      * @param clusterSecret the token of calls between nodes; empty if these calls are not authenticated
      * @param roles where the roles of authenticated clients come from
+     * @param revokedFile lists revoked names and token ids
      */
     public record Access(
-            boolean tls, boolean clientAuthentication, Optional<ClusterSecret> clusterSecret, RoleSettings roles) {}
+            boolean tls,
+            boolean clientAuthentication,
+            Optional<ClusterSecret> clusterSecret,
+            RoleSettings roles,
+            Optional<Path> revokedFile) {}
 
     /**
      * The limits of what is stored, sent and accepted.

@@ -350,7 +350,14 @@ public final class NodeConfigReader {
             throw new ConfigurationException(
                     "CLIENT_AUTHENTICATION", "jwt", "off, or jwt together with replicatedlog.cluster-secret");
         }
-        return new NodeConfig.Access(tls(), clients, secret, RoleSettings.read(this::value));
+        Optional<String> revoked = value("replicatedlog.revoked-file");
+        if (revoked.isPresent() && !clients) {
+            throw new ConfigurationException(
+                    "replicatedlog.revoked-file",
+                    revoked.get(),
+                    "none, or a file together with CLIENT_AUTHENTICATION=jwt");
+        }
+        return new NodeConfig.Access(tls(), clients, secret, RoleSettings.read(this::value), revoked.map(Path::of));
     }
 
     private boolean tls() {

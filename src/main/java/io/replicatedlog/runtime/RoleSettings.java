@@ -26,7 +26,8 @@ public record RoleSettings(Optional<String> claim, Map<String, Set<String>> bySu
 
     private static final String CLAIM = "replicatedlog.roles-claim";
     private static final String SUBJECTS = "replicatedlog.subject-roles";
-    private static final Pattern PAIR = Pattern.compile("(.*\\S)\\s*=\\s*(log-(?:reader|writer|admin))");
+    private static final Pattern PAIR = Pattern.compile(
+            "(.*\\S)\\s*=\\s*(log-(?:reader|writer|admin|backup|(?:reader|writer|consumer):(?:[\\w.~:-]{1,200}\\*?|\\*)))");
 
     /** @throws ConfigurationException if a value is invalid */
     static RoleSettings read(Function<String, Optional<String>> settings) {
@@ -48,7 +49,9 @@ public record RoleSettings(Optional<String> claim, Map<String, Set<String>> bySu
         Matcher pair = PAIR.matcher(text.strip());
         if (!pair.matches()) {
             throw new ConfigurationException(
-                    SUBJECTS, text, "SUBJECT=ROLE, comma-separated, with log-reader, log-writer or log-admin");
+                    SUBJECTS,
+                    text,
+                    "SUBJECT=ROLE, comma-separated, with roles such as log-reader or log-writer:order-*");
         }
         return pair;
     }

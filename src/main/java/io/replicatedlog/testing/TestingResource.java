@@ -3,7 +3,7 @@ package io.replicatedlog.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.replicatedlog.api.Roles;
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.peer.ReplicationBlock;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Quorum;
@@ -50,7 +50,7 @@ import java.util.logging.Logger;
 /** The testing API, {@code POST /api/test/…}: empties logs and blocks replication. */
 @Path("/test")
 @ApplicationScoped
-@RolesAllowed(Roles.ADMIN)
+@RolesAllowed(Rights.ADMIN)
 public class TestingResource {
 
     private static final int MAX_BODY_BYTES = 1024;

@@ -148,6 +148,36 @@ class TokenCheckTest {
     }
 
     @Test
+    void shouldRefuseANameThatAnEntryCannotShow() throws Exception {
+        start();
+        String longest = "\u00fc".repeat(128);
+        assertThat(tokens.check(named(longest)).name()).isEqualTo(longest);
+
+        assertThatThrownBy(() -> tokens.check(named(longest + "a"))).hasMessageContaining("longer than 256 bytes");
+        for (String odd : List.of("a\\nb", "a\\u0000", "\\u001b[2J", "a\\u001f", "a\u2028", "\u202Eb")) {
+            assertThatThrownBy(() -> tokens.check(named(odd))).hasMessageContaining("control character");
+        }
+    }
+
+    private static String named(String name) throws JOSEException {
+        return signed(first, VALID.replace("\"a\"", '"' + name + '"'));
+    }
+
+    @Test
+    void shouldLogAMalformedRoleOnceAndOnlyOfAValidToken() throws Exception {
+        start();
+        String claims = VALID.replace("log-writer", "log-writer:*-eu");
+        try (LogLines lines = new LogLines(TokenCheck.class)) {
+            assertThatThrownBy(() -> tokens.check(signed(second, claims.replace("-eu", "-us"))))
+                    .isInstanceOf(AccessRefusedException.class);
+            tokens.check(signed(first, claims));
+            tokens.check(signed(first, claims.replace("9000000", "9000001")));
+
+            assertThat(lines.all()).singleElement().asString().contains("log-writer:*-eu", "grants nothing");
+        }
+    }
+
+    @Test
     void shouldRefuseARememberedTokenOnceItExpires() throws Exception {
         start();
         String token = signed(first, VALID.replace("9000000", "1000010"));

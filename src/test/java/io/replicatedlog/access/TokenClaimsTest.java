@@ -3,7 +3,6 @@ package io.replicatedlog.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.runtime.RoleSettings;
 import java.text.ParseException;
 import java.util.Map;
@@ -45,13 +44,13 @@ class TokenClaimsTest {
             {"sub":"x","preferred_username":"orders"} |                     | false
             """)
     void shouldFindRolesOnlyWhereTheSettingsSay(String token, String claim, boolean mayAppend) throws ParseException {
-        assertThat(claims(token, claim).roles().contains(Roles.WRITER)).isEqualTo(mayAppend);
-        assertThat(claims(token, claim).roles()).doesNotContain(Roles.ADMIN);
+        assertThat(claims(token, claim).roles().contains(Rights.WRITER)).isEqualTo(mayAppend);
+        assertThat(claims(token, claim).roles()).doesNotContain(Rights.ADMIN);
     }
 
     private static TokenClaims claims(String token, String claim) throws ParseException {
         return new TokenClaims(
                 JSONObjectUtils.parse(token)::get,
-                new RoleSettings(Optional.ofNullable(claim), Map.of("orders", Set.of(Roles.WRITER))));
+                new RoleSettings(Optional.ofNullable(claim), Map.of("orders", Set.of(Rights.WRITER))));
     }
 }

@@ -10,6 +10,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -190,5 +191,30 @@ class RecordFormatTest {
         crc.update(record.array(), 0, 4);
         crc.update(record.array(), 8, record.limit() - 8);
         record.putInt(4, (int) crc.getValue());
+    }
+
+    @Test
+    void shouldKeepWritersAndFlagsInTheLowestVersionThatHasThem() throws CorruptRecordException {
+        for (Entry.Kind kind : Entry.Kind.values()) {
+            for (String writer : List.of("", "J\u00fcrgen")) {
+                for (long previous : new long[] {RecordFormat.UNKNOWN_PREVIOUS, RecordFormat.NO_PREVIOUS, 0}) {
+                    boolean isPlain = kind == Entry.Kind.MESSAGE && writer.isEmpty();
+                    int plainVersion = previous == RecordFormat.UNKNOWN_PREVIOUS ? 1 : 2;
+                    assertKept(
+                            new Entry(1, 1, 5, 0, "k", "s", previous, "m", kind, writer), isPlain ? plainVersion : 3);
+                    assertKept(
+                            new Entry(1, 1, 5, 0, "", "", RecordFormat.UNKNOWN_PREVIOUS, "", kind, writer),
+                            isPlain ? 1 : 3);
+                }
+            }
+        }
+    }
+
+    private static void assertKept(Entry entry, int version) throws CorruptRecordException {
+        Records parsed = Records.parse(1, ByteBuffer.wrap(RecordFormat.encode(entry)));
+
+        assertThat(parsed.entryAt(1)).isEqualTo(entry);
+        assertThat(parsed.streamAt(1)).isEqualTo(entry.stream().isEmpty() ? null : entry.stream());
+        assertThat(parsed.version()).isEqualTo(version);
     }
 }

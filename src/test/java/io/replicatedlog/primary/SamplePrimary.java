@@ -67,6 +67,10 @@ public final class SamplePrimary {
     }
 
     SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys, int maxWaiting) {
+        this(log, identity, keys, maxWaiting, 1);
+    }
+
+    SamplePrimary(Log log, IdentityStore identity, IdempotencyWindow.Limits keys, int maxWaiting, int recordVersion) {
         this.log = log;
         this.identity = identity;
         this.committed = new CommittedOffset(identity.load().committed());
@@ -77,7 +81,7 @@ public final class SamplePrimary {
                 new PendingReads(MAX_READS, answers),
                 committed,
                 SampleStreams.of(log, committed),
-                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST, 1),
+                new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST, recordVersion),
                 time,
                 Runnable::run);
     }

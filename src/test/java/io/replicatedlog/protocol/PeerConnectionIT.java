@@ -46,7 +46,7 @@ class PeerConnectionIT {
     private static final int TIMEOUT_MS = 500;
 
     private static final NodeConfig.Access OPEN =
-            new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE);
+            new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE, Optional.empty());
 
     private static final Epoch EPOCH = new Epoch(new UUID(0, 1), 1);
 

@@ -43,7 +43,8 @@ class NodeConfigReaderTest {
         assertThat(config.url().getPort()).isEqualTo(8080);
         assertThat(config.electionTimeoutMs()).isEqualTo(1_500);
         assertThat(config.recoveryAnswers()).isEmpty();
-        assertThat(config.access()).isEqualTo(new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE));
+        assertThat(config.access())
+                .isEqualTo(new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE, Optional.empty()));
     }
 
     @Test
@@ -372,10 +373,17 @@ class NodeConfigReaderTest {
 
     @Test
     void shouldReadRolesBySubject() {
-        NodeConfig config = read("replicatedlog.subject-roles", "a:b=log-reader, a:b = log-writer,CN=c=log-admin");
+        NodeConfig config =
+                read("replicatedlog.subject-roles", "a:b=log-reader, a:b = log-writer,CN=c=log-admin,d=log-writer:e:*");
 
         assertThat(config.access().roles().bySubject())
-                .isEqualTo(Map.of("a:b", Set.of("log-reader", "log-writer"), "CN=c", Set.of("log-admin")));
+                .isEqualTo(Map.of(
+                        "a:b",
+                        Set.of("log-reader", "log-writer"),
+                        "CN=c",
+                        Set.of("log-admin"),
+                        "d",
+                        Set.of("log-writer:e:*")));
     }
 
     @Test

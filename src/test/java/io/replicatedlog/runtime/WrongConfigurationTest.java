@@ -31,6 +31,8 @@ class WrongConfigurationTest {
             replicatedlog.failover            | auto AUTOMATIC none true   | automatic or manual
             replicatedlog.roles-claim         | roles,groups               | the name of one claim
             replicatedlog.subject-roles       | a a=admin =log-admin       | SUBJECT=ROLE
+            replicatedlog.subject-roles       | a=log-consumer a=log-reader:*x | SUBJECT=ROLE
+            replicatedlog.revoked-file        | revoked.txt                | CLIENT_AUTHENTICATION=jwt
             replicatedlog.storage             | disk MEMORY                | file or memory
             replicatedlog.ingest-invalid      | KEEP true                  | refuse or keep
             replicatedlog.testing-api.enabled | yes TRUE 1                 | true or false

@@ -103,7 +103,8 @@ final class Attempt {
                 w,
                 expectedEnd.isPresent() ? Set.of(end + expectedEnd.getAsInt()) : Set.of(),
                 Optional.empty(),
-                SpanContext.getInvalid());
+                SpanContext.getInvalid(),
+                "client");
     }
 
     private AppendStreams streams(long end) {

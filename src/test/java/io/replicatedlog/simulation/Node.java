@@ -100,9 +100,9 @@ final class Node {
         });
     }
 
-    /** Returns whether this node has ever agreed to records of version 2. */
-    boolean isUpgraded() {
-        return factory.isUpgraded();
+    /** The highest version of records that this node has ever agreed to. */
+    int recordVersion() {
+        return factory.recordVersion();
     }
 
     /** Sets {@code replicatedlog.recovery-answers=0} for all later starts. */

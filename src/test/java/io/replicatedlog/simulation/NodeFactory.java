@@ -6,6 +6,7 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.NodeConfig;
@@ -38,7 +39,7 @@ final class NodeFactory {
     private final Cluster cluster;
     private final Run run;
     private boolean isRecoveryPermitted;
-    private boolean isUpgraded;
+    private int recordVersion = 1;
 
     NodeFactory(Node node, Cluster cluster, Run run) {
         this.node = node;
@@ -50,8 +51,8 @@ final class NodeFactory {
         isRecoveryPermitted = true;
     }
 
-    boolean isUpgraded() {
-        return isUpgraded;
+    int recordVersion() {
+        return recordVersion;
     }
 
     /** @throws ProcessEndedError if the disk fails */
@@ -101,8 +102,11 @@ final class NodeFactory {
         settings.put("replicatedlog.idempotency-entries", 20); // so low that clients often repeat a forgotten key
         settings.put("replicatedlog.idempotency-ms", Integer.MAX_VALUE);
         // A node may start as an earlier release, until one of its restarts.
-        isUpgraded = isUpgraded || run.kind != Kind.STREAMS || run.random.nextInt(6) > 0;
-        settings.put("replicatedlog.record-version", isUpgraded ? 2 : 1);
+        if (recordVersion < RecordFormat.VERSION) {
+            int release = run.kind == Kind.STREAMS ? 1 + run.random.nextInt(8) : RecordFormat.VERSION;
+            recordVersion = Math.max(recordVersion, Math.min(release, RecordFormat.VERSION));
+        }
+        settings.put("replicatedlog.record-version", recordVersion);
         if (run.kind == Kind.SHARED) {
             settings.put("replicatedlog.max-waiting-appends", 3);
         }

@@ -33,7 +33,7 @@ final class StreamInvariants {
     /** Checks that this node receives only records that it can read, and stores their version first. */
     void checkReceived(Batch batch) {
         run.invariants.check(() -> {
-            assertThat(batch.recordVersion() == 1 || node.isUpgraded())
+            assertThat(batch.recordVersion() <= node.recordVersion())
                     .as("%s reads records of version %d", node, batch.recordVersion())
                     .isTrue();
             assertThat(node.identity().recordVersion())
@@ -42,13 +42,13 @@ final class StreamInvariants {
         });
     }
 
-    /** Checks that records of version 2 exist only in a log whose members have all agreed to them, and are declared. */
+    /** Checks that records of a version exist only in a log whose members have all agreed to them, and are declared. */
     void checkSent(Batch batch) {
         run.invariants.check(() -> assertThat(batch.records().version())
                 .as("the version of the records that %s sends", node)
                 .isLessThanOrEqualTo(batch.recordVersion()));
-        run.invariants.check(() -> assertThat(batch.records().version() == 1
-                        || node.members().stream().allMatch(Node::isUpgraded))
+        run.invariants.check(() -> assertThat(node.members().stream()
+                        .allMatch(member -> batch.records().version() <= member.recordVersion()))
                 .as("all members read the records that %s sends", node)
                 .isTrue());
     }

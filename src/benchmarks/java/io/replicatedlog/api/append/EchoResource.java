@@ -1,7 +1,7 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.BodyReader;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.primary.PendingAppends.Outcome;
@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  */
 @Path("/test/echo")
 @ApplicationScoped
-@RolesAllowed(Roles.ADMIN)
+@RolesAllowed(Rights.ADMIN)
 public class EchoResource {
 
     @Inject

@@ -1,7 +1,9 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.ProblemMapper;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.Shutdown;
@@ -28,7 +30,7 @@ import java.util.concurrent.CompletionStage;
  */
 @Path("/v1/cluster")
 @ApplicationScoped
-@RolesAllowed({Roles.READER, Roles.ADMIN})
+@RolesAllowed({Rights.READER, Rights.ADMIN})
 public class ClusterResource {
 
     @Inject
@@ -53,6 +55,7 @@ public class ClusterResource {
     private Shutdown shutdown;
 
     @GET
+    @LimitedRoles(Scope.NO_STREAM)
     public Response cluster() {
         boolean leads = leadership.role() == Leadership.Role.PRIMARY;
         return Response.ok(leads ? state.primary() : state.secondary(), MediaType.APPLICATION_JSON_TYPE)
@@ -62,6 +65,7 @@ public class ClusterResource {
     /** The state as the primary knows it. Any node accepts the request and asks the primary. */
     @GET
     @Path("/primary")
+    @LimitedRoles(Scope.NO_STREAM)
     public CompletionStage<Response> ofPrimary(@Context HttpHeaders headers) {
         return toPrimary.get(PrimaryClient.Request.of(headers), "/api/v1/cluster", this::cluster);
     }
@@ -73,7 +77,7 @@ public class ClusterResource {
     @POST
     @Path("/primary")
     @Consumes(MediaType.APPLICATION_JSON)
-    @RolesAllowed(Roles.ADMIN)
+    @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> promote(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         return bodies.read(body, bytes -> bytes)
@@ -88,7 +92,7 @@ public class ClusterResource {
     @POST
     @Path("/nodes")
     @Consumes(MediaType.APPLICATION_JSON)
-    @RolesAllowed(Roles.ADMIN)
+    @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> add(@Context HttpHeaders headers, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         return bodies.read(body, bytes -> bytes)
@@ -99,7 +103,7 @@ public class ClusterResource {
     /** Removes a member or learner. Any node accepts the request and forwards it to the primary. */
     @DELETE
     @Path("/nodes")
-    @RolesAllowed(Roles.ADMIN)
+    @RolesAllowed(Rights.ADMIN)
     public CompletionStage<Response> remove(@Context HttpHeaders headers, @QueryParam("url") String url) {
         return shutdown.unlessStopped(nodes.remove(PrimaryClient.Request.of(headers), url))
                 .exceptionally(ProblemMapper::answer);

@@ -49,7 +49,8 @@ class PrimaryClient {
 
         static Request of(HttpHeaders headers) {
             return new Request(
-                    Forwarder.passedOn(headers, List.of(HttpHeaders.CONTENT_TYPE, HttpHeaders.AUTHORIZATION)),
+                    Forwarder.passedOn(
+                            headers, List.of(HttpHeaders.CONTENT_TYPE, HttpHeaders.AUTHORIZATION, HttpHeaders.COOKIE)),
                     headers.getHeaderString(Forwarder.FORWARDED) != null);
         }
     }

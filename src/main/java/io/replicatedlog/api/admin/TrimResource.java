@@ -1,7 +1,7 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  */
 @Path("/v1/trim")
 @ApplicationScoped
-@RolesAllowed(Roles.ADMIN)
+@RolesAllowed(Rights.ADMIN)
 public class TrimResource {
 
     private static final String PATH = "/api/v1/trim";

@@ -60,7 +60,7 @@ final class AppendLine {
         byte[] json = Arrays.copyOfRange(text.array(), text.position(), text.limit());
         Item item = Item.decoded(() -> new AppendLine().decode(json, config));
         if (item.isRefused()) {
-            if (item.refusal().type() == ProblemType.BAD_REQUEST) {
+            if (item.refusal() instanceof BadRequestProblem bad && bad.type() == ProblemType.BAD_REQUEST) {
                 throw item.refusal();
             }
             // The rest of the line is not read yet, and may be malformed.

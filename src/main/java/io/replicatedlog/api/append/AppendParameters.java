@@ -29,6 +29,7 @@ record AppendParameters(
     private static final List<String> FORWARDED_HEADERS = List.of(
             HttpHeaders.CONTENT_TYPE,
             HttpHeaders.AUTHORIZATION,
+            HttpHeaders.COOKIE,
             HttpHeaders.IF_MATCH,
             HttpHeaders.IF_NONE_MATCH,
             IDEMPOTENCY_KEY,

@@ -1,5 +1,6 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.access.Permit;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -82,14 +83,27 @@ public record AppendRequest(
 
     Append append(WriteQuorum quorum, Sender sender) {
         return new Append(
-                condition.key(),
+                sender.permit().storedKey(condition.key()),
                 condition.since(),
                 messages,
                 streams,
                 quorum,
                 condition.expectedEnds(),
                 condition.logId(),
-                sender.trace());
+                sender.trace(),
+                sender.permit().caller().name());
+    }
+
+    /** Checks that the token may append each message, and set each condition. */
+    void requireAllowed(Permit permit) {
+        if (streams.names().isEmpty()) {
+            permit.requireWrite("");
+        }
+        streams.names().forEach(permit::requireWrite);
+        streams.expected().keySet().forEach(permit::requireCondition);
+        if (!condition.expectedEnds().isEmpty()) {
+            permit.requireCondition("");
+        }
     }
 
     /** Collects what a body format decodes. Throws {@link BadRequestProblem} beyond the node's limits. Not thread-safe. */

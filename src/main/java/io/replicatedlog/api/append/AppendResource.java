@@ -4,9 +4,12 @@ import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_KEY;
 import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_SINCE;
 import static io.replicatedlog.api.append.AppendParameters.REDIRECT;
 
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.RequestBodies;
@@ -34,10 +37,13 @@ import java.util.function.UnaryOperator;
 /** {@code POST /api/v1/append}: appends messages, or forwards them to the primary. */
 @Path("/v1/append")
 @ApplicationScoped
-@RolesAllowed({Roles.WRITER, Roles.ADMIN})
+@RolesAllowed({Rights.WRITER, Rights.ADMIN})
 public class AppendResource {
 
     static final String PATH = "/api/v1/append";
+
+    @Inject
+    private ClientAccess access;
 
     @Inject
     private NodeConfig config;
@@ -62,6 +68,7 @@ public class AppendResource {
     @Reads(
             query = REDIRECT,
             headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, HttpHeaders.IF_MATCH})
+    @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(
             @Context UriInfo uri, @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body)
             throws IOException {
@@ -70,7 +77,7 @@ public class AppendResource {
 
     /** Also serves the route with a stream in its URL. */
     CompletionStage<Response> decodeAndSubmit(AppendParameters request, InputStream body) throws IOException {
-        Sender sender = Sender.of(request.headers(), request.http());
+        Sender sender = Sender.of(request.headers(), request.http(), access);
         Optional<URI> primary =
                 request.redirects() && !sender.isForwarded() ? secondary.otherPrimary() : Optional.empty();
         if (primary.isPresent()) {

@@ -1,13 +1,17 @@
 package io.replicatedlog.api.append;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.AppendIntake;
+import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.runtime.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -66,6 +70,7 @@ public class Appends {
      */
     public CompletionStage<AppendResult> submit(Submission submission) {
         return Failure.staged(() -> {
+                    submission.sender().permit().requireUnrevoked(); // a body can take a minute
                     Optional<Members> members = node.primaryLog().members(); // empty unless this node is the primary
                     return members.isPresent()
                             ? store(submission, members.get().list().size())
@@ -81,16 +86,19 @@ public class Appends {
      * @param nodes the number of members
      */
     private CompletionStage<AppendResult> store(Submission submission, int nodes) {
-        // Check the write concerns. Only the primary surely knows the members.
+        // Check the rights, and the write concerns: only the primary surely knows the members.
+        Sender sender = submission.sender();
         List<Item> items = submission.items().stream()
-                .map(item -> item.checked(request -> request.quorum(config, nodes)))
+                .map(item -> item.checked(request -> {
+                    request.requireAllowed(sender.permit());
+                    request.quorum(config, nodes);
+                }))
                 .toList();
         if (!submission.hasIndependentAppends() && items.get(0).isRefused()) {
             throw items.get(0).refusal();
         }
 
         // Write the entries, on this thread. The intake then starts their replication and forces the disk.
-        Sender sender = submission.sender();
         List<AcceptedAppend> accepted = new ArrayList<>();
         List<CompletableFuture<AppendResult>> results =
                 node.intake().take(intake -> appendAll(items, sender, nodes, intake, accepted));
@@ -112,9 +120,23 @@ public class Appends {
         for (Item item : items) {
             CompletionStage<AppendResult> result =
                     Failure.staged(() -> appendItem(item, sender, nodes, intake, accepted));
-            results.add(result.exceptionally(AppendResult::failed).toCompletableFuture());
+            results.add(result.exceptionally(
+                            failure -> failed(failure, sender.permit().rights()))
+                    .toCompletableFuture());
         }
         return results;
+    }
+
+    /** A limited token learns where a stream ends only if it may read that stream. */
+    private static AppendResult failed(Throwable failure, Rights rights) {
+        if (failure instanceof StreamMovedException moved
+                && !rights.has(Rights.WRITER)
+                && !rights.reads(moved.stream())) {
+            return new AppendResult.Failed(
+                    Problem.of(ProblemType.END_MOVED, "Stream " + moved.stream() + " has other entries than expected")
+                            .with("stream", moved.stream()));
+        }
+        return AppendResult.failed(failure);
     }
 
     private CompletionStage<AppendResult> appendItem(

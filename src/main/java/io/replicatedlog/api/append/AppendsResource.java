@@ -1,6 +1,9 @@
 package io.replicatedlog.api.append;
 
-import io.replicatedlog.api.Roles;
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
@@ -26,10 +29,13 @@ import java.util.function.Supplier;
 /** {@code POST /api/v1/appends}: independent appends in one request, each with its own key, conditions and outcome. */
 @Path("/v1/appends")
 @ApplicationScoped
-@RolesAllowed({Roles.WRITER, Roles.ADMIN})
+@RolesAllowed({Rights.WRITER, Rights.ADMIN})
 public class AppendsResource {
 
     private static final String PATH = "/api/v1/appends";
+
+    @Inject
+    private ClientAccess access;
 
     @Inject
     private NodeConfig config;
@@ -42,10 +48,11 @@ public class AppendsResource {
 
     @POST
     @Consumes(JsonBody.ND_JSON)
+    @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
         AppendCondition.refuseHeaders(headers);
-        Sender sender = Sender.of(headers, http);
+        Sender sender = Sender.of(headers, http, access);
         Map<String, List<String>> forwarded = AppendParameters.forwarded(headers);
         return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded)));
     }

@@ -77,7 +77,7 @@ class SecondaryAppends {
             return Optional.empty(); // its refusal would wait with its neighbours for a node that is down
         }
         SharedAppend.Kind kind =
-                new SharedAppend.Kind(submission.sender().authorization(), List.of(w, request.timeoutMs()));
+                new SharedAppend.Kind(submission.sender().credentials(), List.of(w, request.timeoutMs()));
         return AppendJson.line(request)
                 .map(line -> new SharedAppend(kind, line, request.messages().size()));
     }

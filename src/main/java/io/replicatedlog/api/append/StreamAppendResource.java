@@ -4,9 +4,11 @@ import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_KEY;
 import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_SINCE;
 import static io.replicatedlog.api.append.AppendParameters.REDIRECT;
 
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
-import io.replicatedlog.api.Roles;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -32,7 +34,7 @@ public class StreamAppendResource {
 
     @POST
     @Path("/{name}")
-    @RolesAllowed({Roles.WRITER, Roles.ADMIN})
+    @RolesAllowed({Rights.WRITER, Rights.ADMIN})
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
@@ -43,6 +45,7 @@ public class StreamAppendResource {
                 HttpHeaders.IF_MATCH,
                 HttpHeaders.IF_NONE_MATCH
             })
+    @LimitedRoles(Scope.WRITES_NAME)
     public CompletionStage<Response> append(
             @PathParam("name") String name,
             @Context UriInfo uri,

@@ -1,9 +1,11 @@
 package io.replicatedlog.api.append;
 
+import io.replicatedlog.access.AccessRefusedException;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,12 +22,12 @@ public record Submission(
         Sender sender, List<Item> items, boolean hasIndependentAppends, Supplier<ForwardedRequest> forPrimary) {
 
     /** One append, or the reason for its refusal. The other component is {@code null}. */
-    public record Item(AppendRequest request, BadRequestProblem refusal) {
+    public record Item(AppendRequest request, RuntimeException refusal) {
 
         static Item decoded(Supplier<AppendRequest> decoder) {
             try {
                 return new Item(decoder.get(), null);
-            } catch (BadRequestProblem e) {
+            } catch (BadRequestProblem | AccessRefusedException e) {
                 return new Item(null, e);
             }
         }
@@ -34,7 +36,7 @@ public record Submission(
             return refusal != null;
         }
 
-        /** @param check throws a {@link BadRequestProblem} to refuse the append */
+        /** @param check throws a {@link BadRequestProblem} or an {@link AccessRefusedException} to refuse the append */
         Item checked(Consumer<AppendRequest> check) {
             return isRefused()
                     ? this
@@ -48,14 +50,12 @@ public record Submission(
     /** An append that this node has made of other input. Its only condition is its key. */
     public static Submission of(Sender sender, AppendRequest request) {
         return new Submission(sender, List.of(new Item(request, null)), false, () -> {
-            String key = request.condition().key();
-            return new ForwardedRequest(
-                    AppendResource.PATH,
-                    Map.of(
-                            HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON),
-                            HttpHeaders.AUTHORIZATION, sender.authorization(),
-                            AppendParameters.IDEMPOTENCY_KEY, List.of(AppendCondition.asHeader(key))),
-                    AppendJson.body(request));
+            Map<String, List<String>> headers = new HashMap<>(sender.credentials());
+            headers.put(HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON));
+            headers.put(
+                    AppendParameters.IDEMPOTENCY_KEY,
+                    List.of(AppendCondition.asHeader(request.condition().key())));
+            return new ForwardedRequest(AppendResource.PATH, headers, AppendJson.body(request));
         });
     }
 }

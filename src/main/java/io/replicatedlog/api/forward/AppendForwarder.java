@@ -25,6 +25,7 @@ import jakarta.ws.rs.core.HttpHeaders;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,14 +112,7 @@ public class AppendForwarder {
                 Math.max(config.bounds().maxRequestBytes(), Runtime.getRuntime().maxMemory() / 4);
         heap = new Semaphore((int) Math.min(heapBytes, Integer.MAX_VALUE));
         gathered = new ForwardBatcher(
-                (kind, lines) -> send(new ForwardedRequest(
-                        "/api/v1/appends",
-                        Map.of(
-                                HttpHeaders.CONTENT_TYPE,
-                                List.of(JsonBody.ND_JSON),
-                                HttpHeaders.AUTHORIZATION,
-                                kind.authorization()),
-                        lines)),
+                this::sendTogether,
                 threads.answers(),
                 Math.min(MAX_SHARED_MESSAGES, config.bounds().maxBatchEntries()),
                 config.bounds().maxRequestBytes(),
@@ -200,6 +194,12 @@ public class AppendForwarder {
             throw e;
         }
         return answer.whenComplete((done, failure) -> giveBack.run());
+    }
+
+    private CompletableFuture<Answer> sendTogether(SharedAppend.Kind kind, byte[] lines) {
+        Map<String, List<String>> headers = new HashMap<>(kind.credentials());
+        headers.put(HttpHeaders.CONTENT_TYPE, List.of(JsonBody.ND_JSON));
+        return send(new ForwardedRequest("/api/v1/appends", headers, lines));
     }
 
     private void giveBack(int bytes) {

@@ -1,6 +1,7 @@
 package io.replicatedlog.api.forward;
 
 import java.util.List;
+import java.util.Map;
 
 /**
  * An append that can be forwarded in one request with those of other clients.
@@ -13,8 +14,8 @@ public record SharedAppend(Kind kind, byte[] line, int messages) {
     /**
      * The properties that appends in one request have in common.
      *
-     * @param authorization the header's values
+     * @param credentials the headers with the token, by which the primary knows the writer and its rights
      * @param waitsFor the write concern and the time-out, because the answer comes when the last append has its outcome
      */
-    public record Kind(List<String> authorization, Object waitsFor) {}
+    public record Kind(Map<String, List<String>> credentials, Object waitsFor) {}
 }

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.WireJson;
+import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.runtime.OnceAMinute;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -40,8 +41,6 @@ public class IngestRefusals implements ContainerResponseFilter {
 
     private static final String OTLP_PATH = IngestResource.PATH + "/[^/]+" + IngestResource.OTLP_LOGS + "/?";
 
-    private static final int MAX_LOGGED_CHARS = 500;
-
     @Inject
     private MetricRegistry registry;
 
@@ -74,10 +73,9 @@ public class IngestRefusals implements ContainerResponseFilter {
         String type = problem.getString("type", "other").replace(WireJson.PROBLEM, "");
         registry.counter(REFUSED, new Tag("problem", type)).inc();
         if (logged.isDue(type)) {
-            String what = (request.getUriInfo().getPath() + " with " + status + " " + type + ": "
-                            + problem.getString("detail", ""))
-                    .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
-            LOG.warning("Refused events for " + what.substring(0, Math.min(what.length(), MAX_LOGGED_CHARS))
+            String what = request.getUriInfo().getPath() + " with " + status + " " + type + ": "
+                    + problem.getString("detail", "");
+            LOG.warning("Refused events for " + LogText.of(what)
                     + " (logged once a minute; replicatedlog_ingest_refused_total counts all)");
         }
     }

@@ -2,9 +2,12 @@ package io.replicatedlog.api.ingest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.Reads;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.api.append.AppendCondition;
 import io.replicatedlog.api.append.AppendJson;
@@ -62,7 +65,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /** {@code POST /api/v1/ingest/STREAM}: stores the events of a body that is all data. The whole body is checked first. */
 @Path(IngestResource.PATH)
 @ApplicationScoped
-@RolesAllowed({Roles.WRITER, Roles.ADMIN})
+@RolesAllowed({Rights.WRITER, Rights.ADMIN})
+@LimitedRoles(Scope.WRITES_NAME)
 public class IngestResource {
 
     static final String PATH = "/v1/ingest";
@@ -93,6 +97,9 @@ public class IngestResource {
 
     /** The headers in which senders name a delivery. */
     private static final List<String> SENDER_IDS = List.of("webhook-id", "X-GitHub-Delivery");
+
+    @Inject
+    private ClientAccess access;
 
     @Inject
     private NodeConfig config;
@@ -237,7 +244,7 @@ public class IngestResource {
                 .flatMap(header -> Stream.ofNullable(headers.getHeaderString(header)))
                 .filter(id -> !id.isBlank())
                 .findFirst();
-        Sender sender = Sender.of(headers, request.http());
+        Sender sender = Sender.of(headers, request.http(), access);
         Target target = target(request);
         BodyReader.Lease heap = bodies.lease();
         return Failure.staged(() -> decode(request, target, decoder, heap))

@@ -1,7 +1,7 @@
 package io.replicatedlog.api.read;
 
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LogIds;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
@@ -38,13 +38,13 @@ import java.util.logging.Logger;
 
 /**
  * {@code GET /api/v1/backup}: all committed entries as records, from any node. A majority confirms the end, unless the level is
- * {@code committed}. Only for operators, because records
+ * {@code committed}. It has a role of its own, because records
  * contain the clients' idempotency keys.
  */
 @Path("/v1/backup")
 @ApplicationScoped
 @LogIds.Checked
-@RolesAllowed(Roles.ADMIN)
+@RolesAllowed({Rights.BACKUP, Rights.ADMIN})
 public class BackupResource {
 
     private static final Logger LOG = Logger.getLogger(BackupResource.class.getName());

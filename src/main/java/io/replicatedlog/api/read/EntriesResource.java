@@ -5,9 +5,13 @@ import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Permit;
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
@@ -36,7 +40,6 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.SecurityContext;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 
@@ -44,8 +47,11 @@ import java.io.IOException;
 @Path("/v1/entries")
 @ApplicationScoped
 @LogIds.Checked
-@RolesAllowed({Roles.READER, Roles.ADMIN})
+@RolesAllowed({Rights.READER, Rights.ADMIN})
 public class EntriesResource {
+
+    @Inject
+    private ClientAccess access;
 
     @Inject
     private ReplicatedLogNode node;
@@ -60,31 +66,29 @@ public class EntriesResource {
     private HttpServletRequest request;
 
     /** One entry; on the primary, with the number of nodes that have stored it. */
-    @JsonbPropertyOrder({"offset", "epoch", "timestamp", "message", "stream", "acks"})
-    public record EntryDocument(long offset, long epoch, long timestamp, String message, String stream, Integer acks) {}
+    @JsonbPropertyOrder({"offset", "epoch", "timestamp", "message", "stream", "by", "acks"})
+    public record EntryDocument(
+            long offset, long epoch, long timestamp, String message, String stream, String by, Integer acks) {}
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
+    @LimitedRoles(Scope.READS_PREFIX)
     public void entries(
             @QueryParam("prefix") String prefix,
             @Context UriInfo uri,
             @Context HttpHeaders headers,
-            @Context SecurityContext security,
             @Suspended AsyncResponse suspended) {
-        ReadParameters given = ReadParameters.of(uri, security);
+        ReadParameters given = ReadParameters.of(uri);
         answers.read(request, suspended, source(given.level(), prefix), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #entries}. */
     @HEAD
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
-    public void end(
-            @QueryParam("prefix") String prefix,
-            @Context UriInfo uri,
-            @Context SecurityContext security,
-            @Suspended AsyncResponse suspended) {
-        ReadParameters given = ReadParameters.of(uri, security);
+    @LimitedRoles(Scope.READS_PREFIX)
+    public void end(@QueryParam("prefix") String prefix, @Context UriInfo uri, @Suspended AsyncResponse suspended) {
+        ReadParameters given = ReadParameters.of(uri);
         answers.read(
                 request,
                 suspended,
@@ -96,15 +100,15 @@ public class EntriesResource {
     @GET
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
     @Reads(query = {"from", "level", SINCE, AS})
+    @LimitedRoles(Scope.READS_PREFIX)
     public void events(
             @QueryParam("prefix") String prefix,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
             @Context UriInfo uri,
-            @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
-        ReadParameters given = ReadParameters.of(uri, security);
+        ReadParameters given = ReadParameters.of(uri);
         given.refuseLinearizable();
         EntrySource log = source(given.level(), prefix);
         streams.open(request, log, given.firstEvent(log, lastEventId, reconnected), given);
@@ -121,6 +125,7 @@ public class EntriesResource {
 
     @GET
     @Path("/{offset}")
+    @LimitedRoles(Scope.READS_SOME)
     public Response entry(@PathParam("offset") String offset) {
         Log log = node.storage().log();
         Records found = offset.matches("[0-9]{1,18}") ? log.read(Long.parseLong(offset), 1, 1) : Records.empty(0);
@@ -129,6 +134,8 @@ public class EntriesResource {
             return Problem.response(ProblemType.NOT_FOUND, "No entry has this offset; the log ends at " + end);
         }
         Entry entry = found.iterator().next();
+        Permit permit = access.permit(request);
+        permit.require(permit.rights().reads(entry.stream()), Rights.READER); // a limited role would name the stream
         Integer acks = node.primaryLog().isEstablished() ? node.pending().held().count(entry.offset()) : null;
         EntryDocument document = new EntryDocument(
                 entry.offset(),
@@ -136,6 +143,7 @@ public class EntriesResource {
                 entry.timestamp(),
                 entry.message(),
                 entry.stream().isEmpty() ? null : entry.stream(),
+                entry.writer().isEmpty() ? null : entry.writer(),
                 acks);
         return Response.ok(document, MediaType.APPLICATION_JSON_TYPE).build();
     }

@@ -31,6 +31,9 @@ public final class EntryJson {
         if (!entry.stream().isEmpty()) {
             quote(entry.stream(), json.append(",\"stream\":"));
         }
+        if (!entry.writer().isEmpty()) {
+            quote(entry.writer(), json.append(",\"by\":"));
+        }
         return json.append('}').toString();
     }
 

@@ -48,11 +48,11 @@ final class EventStream implements Runnable {
     /**
      * The state of the node that ends a stream.
      *
-     * @param isStopping whether the node ends all streams
+     * @param mustEnd whether the node stops, or has revoked the client's token
      * @param hasPrimary whether the node receives heartbeats from a primary, or is a primary with a quorum; otherwise it
      *     is cut off
      */
-    record Node(BooleanSupplier isStopping, BooleanSupplier hasPrimary) {}
+    record Node(BooleanSupplier mustEnd, BooleanSupplier hasPrimary) {}
 
     /**
      * @param asJson as for {@link EntryJson#of(io.replicatedlog.log.Entry, boolean)}
@@ -94,7 +94,7 @@ final class EventStream implements Runnable {
      * @return whether the stream is waiting; if not, it has ended
      */
     private boolean sendAll() throws IOException {
-        while (!node.isStopping().getAsBoolean() && clock.nowMs() < untilMs) {
+        while (!node.mustEnd().getAsBoolean() && clock.nowMs() < untilMs) {
             StringBuilder events = new StringBuilder();
             if (cursor.advance(new ReadFormat.Events(events, asJson))) {
                 send(events.toString());

@@ -3,6 +3,8 @@ package io.replicatedlog.api.read;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Permit;
+import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Transfer;
@@ -31,6 +33,9 @@ class EventStreams {
     private static final Logger LOG = Logger.getLogger(EventStreams.class.getName());
 
     @Inject
+    private ClientAccess access;
+
+    @Inject
     private ReplicatedLogNode node;
 
     @Inject
@@ -40,14 +45,15 @@ class EventStreams {
     private NodeThreads threads;
 
     /**
-     * Sends the entries of a source until the client's token expires.
+     * Sends the entries of a source until the client's token expires or is revoked.
      *
      * @param suspended completed when the stream ends
      * @param from as for {@link ReplicatedLogNode#follow}
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
     void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given) throws IOException {
-        long forMs = TokenExpiry.leftMs(given.security());
+        Permit permit = access.permit(suspended);
+        long forMs = permit.leftMs();
         if (forMs == 0) {
             throw new BadRequestProblem(
                     ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
@@ -75,7 +81,8 @@ class EventStreams {
             threads.writeToReader(new EventStream(
                     cursor,
                     asJson,
-                    new EventStream.Node(node.readers()::isClosed, node.leadership()::hasPrimary),
+                    new EventStream.Node(
+                            () -> node.readers().isClosed() || permit.isRevoked(), node.leadership()::hasPrimary),
                     Clock.SYSTEM,
                     Clock.SYSTEM.nowMs() + forMs,
                     response.getOutputStream(),

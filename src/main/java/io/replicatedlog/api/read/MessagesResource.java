@@ -1,8 +1,8 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LogIds;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.LogPages;
@@ -24,7 +24,7 @@ import jakarta.ws.rs.core.Response;
 @Path("/v1/messages")
 @ApplicationScoped
 @LogIds.Checked
-@RolesAllowed({Roles.READER, Roles.ADMIN})
+@RolesAllowed({Rights.READER, Rights.ADMIN})
 public class MessagesResource {
 
     @Inject
@@ -41,7 +41,7 @@ public class MessagesResource {
             @QueryParam("from") String from, @QueryParam("limit") String limit, @Suspended AsyncResponse suspended) {
         Query.number("from", from, 0, 0, Query.MAX_OFFSET); // only an offset, not "end"
         ReadFormat format = from == null && limit == null ? ReadFormat.MESSAGES : ReadFormat.MESSAGES_AND_NEXT;
-        ReadParameters given = new ReadParameters(from, limit, null, null, null, null, null, null);
+        ReadParameters given = new ReadParameters(from, limit, null, null, null, null, null);
         answers.read(request, suspended, node.wholeLog(ReadLevel.LOCAL), format, given);
     }
 

@@ -1,6 +1,8 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Permit;
+import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.Query;
@@ -20,6 +22,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.container.AsyncResponse;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.StreamingOutput;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,6 +33,9 @@ import java.util.function.Supplier;
 /** Answers readers on the threads that {@link NodeThreads#writeToReader} has for them. Thread-safe. */
 @ApplicationScoped
 class ReadAnswers {
+
+    @Inject
+    private ClientAccess access;
 
     @Inject
     private ReplicatedLogNode node;
@@ -51,7 +59,7 @@ class ReadAnswers {
             EntrySource source,
             ReadFormat format,
             ReadParameters given) {
-        ReadRequest read = given.request(source, format, config.bounds().maxReadWaitMs());
+        ReadRequest read = given.request(source, format, config.bounds().maxReadWaitMs(), access.permit(request));
         if (format != ReadFormat.HEADERS && !source.hasGaps()) {
             LogPages.requireReadable(node.storage().log());
         }
@@ -90,22 +98,40 @@ class ReadAnswers {
             CompletionStage<Void> ready,
             Supplier<CompletionStage<Response>> answer) {
         Transfer transfer = Transfer.of(request);
+        Permit permit = access.permit(request);
         // The chain is complete before it begins, so that no step runs on the thread of the request. It begins
         // on a thread for readers once "ready" is complete; its first step only passes on a failure of "ready".
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletionStage<?> written = begun.thenCompose(now -> ready)
                 .thenCompose(now -> answer.get())
+                .thenApply(response -> {
+                    permit.requireUnrevoked(); // after a wait for entries
+                    return response;
+                })
                 .whenComplete((response, failure) -> suspended.resume(
-                        failure == null ? guarded(response, transfer) : ProblemMapper.answer(failure)));
+                        failure == null ? guarded(response, transfer, permit) : ProblemMapper.answer(failure)));
         ready.whenCompleteAsync((now, failure) -> begun.complete(null), threads::writeToReader);
         return written;
     }
 
-    private static Response guarded(Response response, Transfer transfer) {
+    private static Response guarded(Response response, Transfer transfer, Permit permit) {
         return response.getEntity() instanceof StreamingOutput body
                 ? Response.fromResponse(response)
-                        .entity(new StreamedBody(body, transfer))
+                        .entity(new StreamedBody(out -> body.write(untilRevoked(out, permit)), transfer))
                         .build()
                 : response;
+    }
+
+    /** A long answer, such as a backup, breaks off when its token is revoked. */
+    private static OutputStream untilRevoked(OutputStream client, Permit permit) {
+        return new FilterOutputStream(client) {
+            @Override
+            public void write(byte[] bytes, int from, int length) throws IOException {
+                if (permit.isRevoked()) {
+                    throw new IOException("The token is revoked");
+                }
+                client.write(bytes, from, length);
+            }
+        };
     }
 }

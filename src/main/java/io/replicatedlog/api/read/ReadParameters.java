@@ -1,5 +1,6 @@
 package io.replicatedlog.api.read;
 
+import io.replicatedlog.access.Permit;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
@@ -7,22 +8,13 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.TimeRange;
-import jakarta.ws.rs.core.SecurityContext;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.function.UnaryOperator;
 
 /** The parameters of a read of any source, as the client sent them; {@code null} for one that is absent. */
-record ReadParameters(
-        String from,
-        String limit,
-        String level,
-        String waitMs,
-        String since,
-        String until,
-        String as,
-        SecurityContext security) {
+record ReadParameters(String from, String limit, String level, String waitMs, String since, String until, String as) {
 
     static final String SINCE = "since";
     static final String UNTIL = "until";
@@ -35,7 +27,7 @@ record ReadParameters(
     static final int PAGE_ENTRIES = 1_000;
 
     /** Reads those of the query. */
-    static ReadParameters of(UriInfo uri, SecurityContext security) {
+    static ReadParameters of(UriInfo uri) {
         UnaryOperator<String> query = uri.getQueryParameters()::getFirst;
         return new ReadParameters(
                 query.apply("from"),
@@ -44,15 +36,12 @@ record ReadParameters(
                 query.apply("waitMs"),
                 query.apply(SINCE),
                 query.apply(UNTIL),
-                query.apply(AS),
-                security);
+                query.apply(AS));
     }
 
     /** The same parameters, starting at the end unless they say otherwise. */
     ReadParameters fromEnd() {
-        return from == null && since == null
-                ? new ReadParameters("end", limit, level, waitMs, null, until, as, security)
-                : this;
+        return from == null && since == null ? new ReadParameters("end", limit, level, waitMs, null, until, as) : this;
     }
 
     /** Returns whether messages that are JSON are answered as JSON. */
@@ -91,7 +80,7 @@ record ReadParameters(
     }
 
     /** Validates the parameters. The wait ends with the client's token at the latest. */
-    ReadRequest request(EntrySource source, ReadFormat format, long maxWaitMs) {
+    ReadRequest request(EntrySource source, ReadFormat format, long maxWaitMs, Permit permit) {
         long first = from(source, from);
         boolean isPage = format == ReadFormat.PAGE;
         long highest = isPage && source.hasGaps() ? ReadRequest.MAX_PAGE_ENTRIES : Long.MAX_VALUE;
@@ -101,7 +90,7 @@ record ReadParameters(
                 first,
                 format == ReadFormat.HEADERS ? 0 : most,
                 isPage,
-                patience == 0 ? 0 : Math.min(patience, TokenExpiry.leftMs(security)),
+                patience == 0 ? 0 : Math.min(patience, permit.leftMs()),
                 times());
     }
 

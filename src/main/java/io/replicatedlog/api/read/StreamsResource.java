@@ -6,9 +6,12 @@ import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
-import io.replicatedlog.api.Roles;
 import io.replicatedlog.api.StreamNames;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Query;
@@ -33,7 +36,6 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.SecurityContext;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.util.List;
@@ -42,8 +44,11 @@ import java.util.List;
 @Path("/v1/streams")
 @ApplicationScoped
 @LogIds.Checked
-@RolesAllowed({Roles.READER, Roles.ADMIN})
+@RolesAllowed({Rights.READER, Rights.ADMIN})
 public class StreamsResource {
+
+    @Inject
+    private ClientAccess access;
 
     @Inject
     private ReplicatedLogNode node;
@@ -69,21 +74,23 @@ public class StreamsResource {
     public record StreamDocument(String name, long first, long last) {}
 
     @GET
+    @LimitedRoles(Scope.READS_SOME)
     public void list(
             @QueryParam("prefix") String prefix,
             @QueryParam("after") String after,
             @QueryParam("limit") String limit,
             @Suspended AsyncResponse suspended) {
         int most = (int) Query.number("limit", limit, ReadParameters.PAGE_ENTRIES, 1, ReadRequest.MAX_PAGE_ENTRIES);
+        Rights rights = access.permit(request).rights();
         answers.answer(
                 request,
                 suspended,
                 completedFuture(null),
-                () -> completedFuture(list(prefix == null ? "" : prefix, after == null ? "" : after, most)));
+                () -> completedFuture(list(prefix == null ? "" : prefix, after == null ? "" : after, most, rights)));
     }
 
-    private Response list(String prefix, String after, int most) {
-        List<StreamSummary> found = node.streams().list(prefix, after, most);
+    private Response list(String prefix, String after, int most, Rights rights) {
+        List<StreamSummary> found = new ReadableStreams(node.streams()::list, rights).list(prefix, after, most);
         List<StreamDocument> streams = found.stream()
                 .map(one -> new StreamDocument(one.name(), one.first(), one.last()))
                 .toList();
@@ -96,12 +103,9 @@ public class StreamsResource {
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
-    public void read(
-            @PathParam("name") String name,
-            @Context UriInfo uri,
-            @Context SecurityContext security,
-            @Suspended AsyncResponse suspended) {
-        ReadParameters given = ReadParameters.of(uri, security);
+    @LimitedRoles(Scope.READS_NAME)
+    public void read(@PathParam("name") String name, @Context UriInfo uri, @Suspended AsyncResponse suspended) {
+        ReadParameters given = ReadParameters.of(uri);
         answers.read(request, suspended, stream(name, given.level()), ReadFormat.accepted(headers), given);
     }
 
@@ -109,12 +113,9 @@ public class StreamsResource {
     @HEAD
     @Path("/{name}")
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
-    public void end(
-            @PathParam("name") String name,
-            @Context UriInfo uri,
-            @Context SecurityContext security,
-            @Suspended AsyncResponse suspended) {
-        ReadParameters given = ReadParameters.of(uri, security).fromEnd();
+    @LimitedRoles(Scope.READS_NAME)
+    public void end(@PathParam("name") String name, @Context UriInfo uri, @Suspended AsyncResponse suspended) {
+        ReadParameters given = ReadParameters.of(uri).fromEnd();
         answers.read(request, suspended, stream(name, given.level()), ReadFormat.PAGE, given);
     }
 
@@ -122,15 +123,15 @@ public class StreamsResource {
     @Path("/{name}")
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
     @Reads(query = {"from", "level", SINCE, AS})
+    @LimitedRoles(Scope.READS_NAME)
     public void follow(
             @PathParam("name") String name,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
             @Context UriInfo uri,
-            @Context SecurityContext security,
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
-        ReadParameters given = ReadParameters.of(uri, security);
+        ReadParameters given = ReadParameters.of(uri);
         EntrySource stream = stream(name, given.level());
         given.refuseLinearizable();
         events.open(request, stream, given.firstEvent(stream, lastEventId, reconnected), given);

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ForwardBatcherTest {
 
-    private static final Kind PLAIN = new Kind(List.of(), "majority");
+    private static final Kind PLAIN = new Kind(Map.of(), "majority");
     private static final String STORED = "{\"offset\":7,\"timestamp\":50,\"w\":2,\"acks\":3}";
 
     private record Sent(String body, CompletableFuture<Answer> answer) {}
@@ -80,8 +80,8 @@ class ForwardBatcherTest {
     void shouldSeparateAppendsWithDifferentOptions() {
         collect("a");
 
-        append(new Kind(List.of(), "all"), "with another w");
-        append(new Kind(List.of("Bearer t"), "majority"), "with a token");
+        append(new Kind(Map.of(), "all"), "with another w");
+        append(new Kind(Map.of("Authorization", List.of("Bearer t")), "majority"), "with a token");
 
         assertThat(bodies()).endsWith("with another w alone", "with a token alone");
     }

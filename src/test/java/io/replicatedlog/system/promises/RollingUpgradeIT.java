@@ -88,7 +88,7 @@ class RollingUpgradeIT {
             await().untilAsserted(() -> assertThat(both)
                     .allSatisfy(node -> assertThat(node.data().resolve("identity"))
                             .content()
-                            .startsWith("replicated-log identity 6")));
+                            .startsWith("replicated-log identity 7")));
             assertBecomesPrimary(updated, old);
             assertBecomesPrimary(old, updated);
             assertServeStreams(both);

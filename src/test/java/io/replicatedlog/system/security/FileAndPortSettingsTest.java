@@ -59,6 +59,10 @@ class FileAndPortSettingsTest {
             MP_JWT_VERIFY_PUBLICKEY_LOCATION | empty           | Stops: MP_JWT_VERIFY_PUBLICKEY_LOCATION | the file is empty
             MP_JWT_DECRYPT_KEY_LOCATION      | missing         | Stops: MP_JWT_DECRYPT_KEY_LOCATION is "~/missing" | no such file
             MP_JWT_DECRYPT_KEY_LOCATION      | key.pem         | Stops: MP_JWT_DECRYPT_KEY_LOCATION | has no private key
+            REPLICATEDLOG_REVOKED_FILE       | empty           | Starts
+            REPLICATEDLOG_REVOKED_FILE       | missing         | Stops: replicatedlog.revoked-file is "~/missing" | no such file
+            REPLICATEDLOG_REVOKED_FILE       | closed-file     | Stops: replicatedlog.revoked-file is | permission denied
+            REPLICATEDLOG_REVOKED_FILE       | secrets         | Stops: replicatedlog.revoked-file is | not a regular file
             TLS_KEY_STORE                    | node.p12        | Starts | TLS_KEY_STORE=~/node.p12
             TLS_KEY_STORE                    | earlier.p12     | Starts | TLS_KEY_STORE=~/output/node/resources/security/earlier.p12
             TLS_KEY_STORE                    | missing         | Stops: TLS_KEY_STORE is "~/missing" | no such file

@@ -8,6 +8,7 @@ import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.net.URI;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,10 +25,9 @@ public final class IdentityFile implements IdentityStore {
 
     public static final String NAME = "identity";
 
-    private static final String HEADING = "replicated-log identity 5";
-
-    /** The same lines, for a storage with records of version 2. Releases that would misread those refuse this file. */
-    private static final String HEADING_WITH_RECORDS_2 = "replicated-log identity 6";
+    /** The versions have the same lines, and differ in the records of the storage. Releases that would misread those refuse the file. */
+    private static final List<String> HEADINGS_BY_RECORDS =
+            List.of("replicated-log identity 5", "replicated-log identity 6", "replicated-log identity 7");
 
     private final Disk disk;
     private volatile Identity identity;
@@ -124,7 +124,7 @@ public final class IdentityFile implements IdentityStore {
         components.put("matched", Long.toString(identity.matched()));
         components.put("complete", Boolean.toString(identity.isComplete()));
         identity.members().ifPresent(members -> components.put("members", members.text()));
-        return CheckedText.encode((identity.recordVersion() == 1 ? HEADING : HEADING_WITH_RECORDS_2) + "\n"
+        return CheckedText.encode(HEADINGS_BY_RECORDS.get(identity.recordVersion() - 1) + "\n"
                 + components.entrySet().stream()
                         .map(component -> component.getKey() + " " + component.getValue() + "\n")
                         .collect(joining()));
@@ -132,16 +132,13 @@ public final class IdentityFile implements IdentityStore {
 
     private static Identity decode(byte[] content, Disk disk) {
         String lines = CheckedText.decode(content)
-                .filter(text -> text.startsWith(HEADING) || text.startsWith(HEADING_WITH_RECORDS_2))
+                .filter(text -> recordVersion(text) > 0)
                 .orElseThrow(() -> damaged(disk, "is damaged or has an unknown version"));
         Map<String, String> components = new LinkedHashMap<>();
-        lines.substring(HEADING.length())
-                .lines()
-                .filter(line -> !line.isEmpty())
-                .forEach(line -> {
-                    int space = line.indexOf(' ');
-                    components.put(line.substring(0, space), line.substring(space + 1));
-                });
+        lines.lines().skip(1).filter(line -> !line.isEmpty()).forEach(line -> {
+            int space = line.indexOf(' ');
+            components.put(line.substring(0, space), line.substring(space + 1));
+        });
         return new Identity(
                 UUID.fromString(components.get("node")),
                 Optional.ofNullable(components.get("candidate"))
@@ -153,7 +150,12 @@ public final class IdentityFile implements IdentityStore {
                 Long.parseLong(components.get("matched")),
                 Boolean.parseBoolean(components.get("complete")),
                 Optional.ofNullable(components.get("members")).map(Members::parse),
-                lines.startsWith(HEADING) ? 1 : 2);
+                recordVersion(lines));
+    }
+
+    /** 0 for an unknown heading. */
+    private static int recordVersion(String lines) {
+        return 1 + HEADINGS_BY_RECORDS.indexOf(lines.lines().findFirst().orElse(""));
     }
 
     private static StorageException damaged(Disk disk, String what) {

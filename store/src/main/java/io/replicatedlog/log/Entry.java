@@ -12,9 +12,43 @@ package io.replicatedlog.log;
  * @param stream the name of the stream that the entry belongs to, or {@code ""} for none
  * @param previous the previous entry of that stream, as in {@link RecordFormat#label(String, String, long)}
  * @param message the client's text
+ * @param writer the name in the client's token, or {@code ""} if it was not recorded
  */
 public record Entry(
-        long offset, long epoch, long timestamp, int group, String key, String stream, long previous, String message) {
+        long offset,
+        long epoch,
+        long timestamp,
+        int group,
+        String key,
+        String stream,
+        long previous,
+        String message,
+        Kind kind,
+        String writer) {
+
+    /** The meaning of a record's flags. */
+    public enum Kind {
+        MESSAGE,
+
+        /** The message selects entries to erase. */
+        ERASURE,
+
+        /** The entry has lost its message, its key and its writer. */
+        ERASED
+    }
+
+    /** Creates a message without a writer. */
+    public Entry(
+            long offset,
+            long epoch,
+            long timestamp,
+            int group,
+            String key,
+            String stream,
+            long previous,
+            String message) {
+        this(offset, epoch, timestamp, group, key, stream, previous, message, Kind.MESSAGE, "");
+    }
 
     /** Creates an entry without a stream. */
     public Entry(long offset, long epoch, long timestamp, int group, String key, String message) {

@@ -23,6 +23,10 @@ import java.util.zip.CRC32C;
  * In version 2, another zero byte and an int64 may follow the name: the offset of the previous entry of the stream, or -1
  * if the stream had no entry that was not trimmed.
  *
+ * <p>In version 3, a byte of flags and the name of the writer may follow that offset. Such a label always has both zero
+ * bytes: the name of the stream may be empty, and the offset may be -2 for unknown. Bit 0 of the flags marks an erasure,
+ * and bit 1 an erased entry.
+ *
  * <p>The entries of one append are a <em>group</em>. A <em>boundary</em> is an offset between two groups, 0, or the end
  * of a log that ends with a complete group. The record before an offset determines the boundary at or before it.
  *
@@ -30,8 +34,11 @@ import java.util.zip.CRC32C;
  */
 public final class RecordFormat {
 
-    /** The newest version. A record of version 1 is also one of version 2. */
-    public static final int VERSION = 2;
+    /** The newest version. A record is also one of every later version. */
+    public static final int VERSION = 3;
+
+    /** The first version with flags and writers. */
+    public static final int WITH_WRITERS = 3;
 
     /** As the previous entry: the stream was empty. */
     public static final long NO_PREVIOUS = -1;
@@ -52,6 +59,9 @@ public final class RecordFormat {
     private static final int CHECKED_FROM = 8;
 
     private static final byte SEPARATOR = 0;
+
+    private static final byte ERASURE_FLAG = 1;
+    private static final byte ERASED_FLAG = 2;
 
     private RecordFormat() {}
 
@@ -79,6 +89,33 @@ public final class RecordFormat {
                         .put(SEPARATOR)
                         .putLong(previous)
                         .array();
+    }
+
+    /**
+     * The label of an entry, in version 3 unless it is a message without a writer.
+     *
+     * @param writer empty for none
+     */
+    public static byte[] label(String key, String stream, long previous, Entry.Kind kind, String writer) {
+        if (kind == Entry.Kind.MESSAGE && writer.isEmpty()) {
+            return label(key, stream, previous);
+        }
+        byte[] names = (key + (char) SEPARATOR + stream + (char) SEPARATOR).getBytes(UTF_8);
+        byte[] by = writer.getBytes(UTF_8);
+        return ByteBuffer.allocate(names.length + Long.BYTES + 1 + by.length)
+                .put(names)
+                .putLong(stream.isEmpty() ? UNKNOWN_PREVIOUS : previous)
+                .put(flags(kind))
+                .put(by)
+                .array();
+    }
+
+    private static byte flags(Entry.Kind kind) {
+        return switch (kind) {
+            case MESSAGE -> 0;
+            case ERASURE -> ERASURE_FLAG;
+            case ERASED -> ERASED_FLAG;
+        };
     }
 
     /** The group field of the entry at {@code index} among the {@code count} entries of its append. */
@@ -135,7 +172,7 @@ public final class RecordFormat {
      * @throws IllegalArgumentException if the label is longer than {@link #MAX_LABEL_BYTES}
      */
     public static byte[] encode(Entry entry) {
-        byte[] label = label(entry.key(), entry.stream(), entry.previous());
+        byte[] label = label(entry.key(), entry.stream(), entry.previous(), entry.kind(), entry.writer());
         byte[] message = entry.message().getBytes(UTF_8);
         ByteBuffer record = ByteBuffer.allocate(size(label, message));
         encode(record, entry.offset(), entry.epoch(), entry.timestamp(), entry.group(), label, message);
@@ -213,16 +250,19 @@ public final class RecordFormat {
         buffer.get(position + HEADER_BYTES, text);
         int label = position + HEADER_BYTES;
         int keyLength = fieldEnd(buffer, label, label + labelLength) - label;
-        String stream = keyLength == labelLength ? "" : stream(buffer, position);
+        String stream = keyLength == labelLength ? null : stream(buffer, position);
+        int writer = Math.min(labelLength, flagsAt(buffer, position) + 1 - label);
         return new Entry(
                 offset(buffer, position),
                 epoch(buffer, position),
                 buffer.getLong(position + 24),
                 group(buffer, position),
                 new String(text, 0, keyLength, UTF_8),
-                stream,
-                stream.isEmpty() ? UNKNOWN_PREVIOUS : previous(buffer, position),
-                new String(text, labelLength, messageLength, UTF_8));
+                stream == null ? "" : stream,
+                stream == null ? UNKNOWN_PREVIOUS : previous(buffer, position),
+                new String(text, labelLength, messageLength, UTF_8),
+                kind(buffer, position),
+                writer == labelLength ? "" : new String(text, writer, labelLength - writer, UTF_8));
     }
 
     /** The position of the separator that ends a field of a label; {@code end} if there is none. */
@@ -237,21 +277,45 @@ public final class RecordFormat {
 
     /** The name of the stream of a verified record; {@code null} for none. */
     static String stream(ByteBuffer buffer, int position) {
-        int end = position + HEADER_BYTES + labelLength(buffer, position);
+        int end = labelEnd(buffer, position);
         int start = fieldEnd(buffer, position + HEADER_BYTES, end) + 1;
         if (start > end) {
             return null;
         }
         byte[] name = new byte[fieldEnd(buffer, start, end) - start];
         buffer.get(start, name);
-        return new String(name, UTF_8);
+        return name.length == 0 ? null : new String(name, UTF_8);
     }
 
     /** The previous entry in the stream of a verified record, as in {@link #label(String, String, long)}. */
     static long previous(ByteBuffer buffer, int position) {
-        int end = position + HEADER_BYTES + labelLength(buffer, position);
-        int start = fieldEnd(buffer, fieldEnd(buffer, position + HEADER_BYTES, end) + 1, end) + 1;
-        return end - start == Long.BYTES ? buffer.getLong(start) : UNKNOWN_PREVIOUS;
+        int flags = flagsAt(buffer, position);
+        return flags <= labelEnd(buffer, position) ? buffer.getLong(flags - Long.BYTES) : UNKNOWN_PREVIOUS;
+    }
+
+    static Entry.Kind kind(ByteBuffer buffer, int position) {
+        int at = flagsAt(buffer, position);
+        int flags = at < labelEnd(buffer, position) ? buffer.get(at) : 0;
+        if ((flags & ERASURE_FLAG) != 0) {
+            return Entry.Kind.ERASURE;
+        }
+        return (flags & ERASED_FLAG) != 0 ? Entry.Kind.ERASED : Entry.Kind.MESSAGE;
+    }
+
+    /** The lowest version that has a verified record. */
+    static int version(ByteBuffer buffer, int position) {
+        int beyond = labelEnd(buffer, position) - flagsAt(buffer, position);
+        return 2 + Integer.signum(beyond);
+    }
+
+    /** The position of the flags: the end of the label in version 2, and beyond that end in version 1. */
+    private static int flagsAt(ByteBuffer buffer, int position) {
+        int end = labelEnd(buffer, position);
+        return fieldEnd(buffer, fieldEnd(buffer, position + HEADER_BYTES, end) + 1, end) + 1 + Long.BYTES;
+    }
+
+    private static int labelEnd(ByteBuffer buffer, int position) {
+        return position + HEADER_BYTES + labelLength(buffer, position);
     }
 
     private static int labelLength(ByteBuffer buffer, int position) {

@@ -206,9 +206,10 @@ public final class Records implements Iterable<Entry> {
 
     /** The lowest version of {@link RecordFormat} that has all these records. */
     public int version() {
-        return IntStream.of(positions).anyMatch(at -> RecordFormat.previous(bytes, at) != RecordFormat.UNKNOWN_PREVIOUS)
-                ? 2
-                : 1;
+        return IntStream.of(positions)
+                .map(at -> RecordFormat.version(bytes, at))
+                .max()
+                .orElse(1);
     }
 
     /** The greatest boundary up to {@code offset}, which must be after the first record of this sequence. */

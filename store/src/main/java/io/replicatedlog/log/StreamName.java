@@ -1,4 +1,4 @@
-package io.replicatedlog.streams;
+package io.replicatedlog.log;
 
 import java.util.regex.Pattern;
 
@@ -14,5 +14,10 @@ public final class StreamName {
 
     public static boolean isValid(String name) {
         return VALID.matcher(name).matches();
+    }
+
+    /** Returns whether a name can start with this text. */
+    public static boolean isPrefix(String text) {
+        return isValid(text) || text.matches("\\.{0,2}");
     }
 }

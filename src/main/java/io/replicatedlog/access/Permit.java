@@ -1,0 +1,90 @@
+package io.replicatedlog.access;
+
+import io.replicatedlog.access.AccessRefusedException.Reason;
+import io.replicatedlog.runtime.Clock;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The rights of one request, valid until its answer has ended. Each {@code require} method throws an
+ * {@link AccessRefusedException} that names the missing role. Thread-safe.
+ *
+ * @param report counts and logs a refusal
+ */
+public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefusedException> report) {
+
+    /** The permit of every request without client authentication. */
+    public static final Permit OPEN =
+            new Permit(new Caller("", Set.of(), Rights.ALL, "", Long.MAX_VALUE), Revocations.NONE, refusal -> {});
+
+    private static final long FOR_EVER_MS = TimeUnit.DAYS.toMillis(36_500);
+
+    /** Neither a name nor a client's key has this character. */
+    private static final char PRIVATE = '\u001f';
+
+    public Rights rights() {
+        return caller.rights();
+    }
+
+    public void require(boolean isAllowed, String role) {
+        if (!isAllowed) {
+            throw refusal(Reason.MISSING_ROLE, "The token lacks the role " + role);
+        }
+    }
+
+    public void requireRead(String stream) {
+        require(rights().reads(stream), role(Rights.READER, stream));
+    }
+
+    /** @param prefix of valid characters */
+    public void requireReadOfPrefix(String prefix) {
+        rights().unreadable(prefix).ifPresent(start -> require(false, role(Rights.READER, start + '*')));
+    }
+
+    /** @param stream empty for a message without one */
+    public void requireWrite(String stream) {
+        if (!rights().writes(stream)) {
+            require(false, role(Rights.WRITER, stream));
+        }
+    }
+
+    /** @param stream empty for a condition on the whole log */
+    public void requireCondition(String stream) {
+        require(rights().expects(stream), role(Rights.READER, stream));
+    }
+
+    private static String role(String kind, String streams) {
+        return streams.isEmpty() ? kind : kind + ':' + streams;
+    }
+
+    public boolean isRevoked() {
+        return revocations.has(caller);
+    }
+
+    public void requireUnrevoked() {
+        if (isRevoked()) {
+            throw refusal(Reason.REVOKED_TOKEN, "The token is revoked");
+        }
+    }
+
+    private AccessRefusedException refusal(Reason reason, String message) {
+        AccessRefusedException refusal = new AccessRefusedException(reason, message, caller);
+        report.accept(refusal);
+        return refusal;
+    }
+
+    /** The idempotency key as the log stores it. The keys of a token that writes only some streams are private to its name. */
+    public String storedKey(String key) {
+        return key.isEmpty() || rights().has(Rights.WRITER) ? key : PRIVATE + caller.name() + PRIVATE + key;
+    }
+
+    /**
+     * The remaining validity of the token, which limits a wait for entries; at most a century.
+     *
+     * @return 0 if the token has expired, which is tolerated for some minutes because clocks differ
+     */
+    public long leftMs() {
+        return Math.max(0, Math.min(FOR_EVER_MS, caller.expiresMs() - Clock.SYSTEM.wallClockMs()));
+    }
+}

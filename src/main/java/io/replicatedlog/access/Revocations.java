@@ -1,0 +1,151 @@
+package io.replicatedlog.access;
+
+import static java.util.stream.Collectors.toUnmodifiableSet;
+
+import io.replicatedlog.runtime.AccessFiles;
+import io.replicatedlog.runtime.Scheduler;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.text.Normalizer;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.logging.Logger;
+import java.util.stream.Stream;
+
+/** The names and token ids in {@value #SETTING}, which is read again and again. Thread-safe. */
+public final class Revocations {
+
+    /** Revokes no token. */
+    public static final Revocations NONE = new Revocations(Set.of());
+
+    private static final String SETTING = "replicatedlog.revoked-file";
+
+    /** Event streams look at the list every 5 s, so they end within 7 s. */
+    private static final long PERIOD_MS = 2_000;
+
+    private static final int MAX_BYTES = 8 << 20;
+
+    private static final Logger LOG = Logger.getLogger(Revocations.class.getName());
+
+    /**
+     * The entries of the last two reads. An editor or a shell empties the file before it writes, and a read in between
+     * must not admit a revoked token.
+     */
+    private volatile Set<String> revoked;
+
+    /** Used by one read at a time. */
+    private Set<String> lastRead;
+
+    private byte[] lastBytes = {};
+    private boolean isFailing;
+
+    private Revocations(Set<String> first) {
+        revoked = first;
+        lastRead = first;
+    }
+
+    /** @throws ConfigurationException if the file cannot be read */
+    public static Revocations read(Path file) {
+        try {
+            byte[] bytes = bytes(file);
+            Revocations first = new Revocations(entries(bytes));
+            first.lastBytes = bytes;
+            return first;
+        } catch (IOException e) {
+            throw AccessFiles.unusable(SETTING, file, "a text file with a name or token id on each line", file, e);
+        }
+    }
+
+    /** Reads the file now, and from now on. */
+    public static Revocations follow(Path file, Scheduler scheduler) {
+        Revocations followed = read(file);
+        scheduler.every(PERIOD_MS, () -> followed.readAgain(file));
+        return followed;
+    }
+
+    boolean has(Caller caller) {
+        Set<String> present = revoked;
+        return !present.isEmpty()
+                && (present.contains(canonical(caller.name())) || present.contains(canonical(caller.tokenId())));
+    }
+
+    private void readAgain(Path file) {
+        try {
+            byte[] bytes = bytes(file);
+            if (Arrays.equals(bytes, lastBytes)) {
+                revoked = lastRead;
+            } else {
+                Set<String> before = lastRead;
+                lastRead = entries(bytes);
+                lastBytes = bytes;
+                revoked = Stream.concat(before.stream(), lastRead.stream()).collect(toUnmodifiableSet());
+                LOG.info("Read the changed list of revoked tokens from " + file);
+            }
+            if (isFailing) {
+                LOG.info("The list of revoked tokens can be read again: " + file);
+            }
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warning("Cannot read the list of revoked tokens from " + file + " (" + AccessFiles.reason(e)
+                        + "); the last list stays in effect");
+            }
+            isFailing = true;
+        }
+    }
+
+    private static byte[] bytes(Path file) throws IOException {
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new IOException("not a regular file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
+                throw new IOException("larger than " + MAX_BYTES + " bytes");
+            }
+            return bytes;
+        }
+    }
+
+    /** A name can contain {@code #}, so a line counts both with and without its comment. */
+    private static Set<String> entries(byte[] bytes) throws IOException {
+        return text(bytes)
+                .replace("\uFEFF", "")
+                .lines()
+                .flatMap(line -> Stream.of(line, line.split("\\s#", 2)[0]))
+                .map(Revocations::canonical)
+                .filter(entry -> !entry.isEmpty())
+                .collect(toUnmodifiableSet());
+    }
+
+    private static String text(byte[] bytes) throws IOException {
+        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
+        Charset encoding = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+        try {
+            String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            if (text.indexOf(0) >= 0) {
+                throw new IOException("it has zero bytes; save it as UTF-8");
+            }
+            return text;
+        } catch (CharacterCodingException e) {
+            throw new IOException("not valid " + encoding, e);
+        }
+    }
+
+    /** An accented letter has two forms in Unicode, and an operator cannot see the difference. */
+    private static String canonical(String name) {
+        String text = name.strip();
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > Byte.MAX_VALUE) {
+                return Normalizer.normalize(text.replace("\uFEFF", ""), Normalizer.Form.NFC);
+            }
+        }
+        return text;
+    }
+}

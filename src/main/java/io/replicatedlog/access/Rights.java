@@ -1,0 +1,110 @@
+package io.replicatedlog.access;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides what a token's roles allow. A role that this class does not understand allows nothing. The empty name stands for
+ * the whole log, and for an entry without a stream: only unlimited roles cover it. Immutable.
+ */
+public final class Rights {
+
+    public static final String READER = "log-reader";
+    public static final String WRITER = "log-writer";
+    public static final String BACKUP = "log-backup";
+
+    /** May send every request, including those of the testing API. */
+    public static final String ADMIN = "log-admin";
+
+    private static final String CONSUMER = "log-consumer";
+    private static final Set<String> UNLIMITED = Set.of(READER, WRITER, BACKUP, ADMIN);
+
+    /** The rights of every client without client authentication. */
+    static final Rights ALL = new Rights(Set.of(ADMIN));
+
+    private final Set<String> unlimited = new HashSet<>();
+    private final StreamSet readable = new StreamSet();
+    private final StreamSet writable = new StreamSet();
+    private final List<String> malformed = new ArrayList<>();
+
+    public Rights(Set<String> roles) {
+        for (String role : roles) {
+            if (!grant(role)) {
+                malformed.add(role);
+            }
+        }
+    }
+
+    /** @return false if the role is malformed */
+    private boolean grant(String role) {
+        if (UNLIMITED.contains(role)) {
+            unlimited.add(role);
+            return true;
+        }
+        String[] parts = role.split(":", 2);
+        if (parts.length < 2 || !StreamSet.isPattern(parts[1])) {
+            return false;
+        }
+        switch (parts[0]) {
+            case READER -> readable.add(parts[1]);
+            case WRITER -> writable.add(parts[1]);
+            case CONSUMER ->
+                StreamSet.OF_CONSUMERS.forEach(start -> {
+                    readable.add(start + parts[1]);
+                    writable.add(start + parts[1]);
+                });
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The roles that allow nothing. */
+    public List<String> malformed() {
+        return List.copyOf(malformed);
+    }
+
+    /** Returns whether the token has an unlimited role, or that of an administrator. */
+    public boolean has(String role) {
+        return unlimited.contains(role) || unlimited.contains(ADMIN);
+    }
+
+    public boolean hasAnyRole() {
+        return !unlimited.isEmpty() || !readable.isEmpty() || !writable.isEmpty();
+    }
+
+    public boolean readsSome() {
+        return has(READER) || !readable.isEmpty();
+    }
+
+    public boolean writesSome() {
+        return has(WRITER) || !writable.isEmpty();
+    }
+
+    public boolean reads(String stream) {
+        return has(READER) || readable.has(stream);
+    }
+
+    public boolean writes(String stream) {
+        return has(WRITER) || writable.has(stream);
+    }
+
+    /** A condition shows whether a stream has changed, so it needs a role for that stream. */
+    public boolean expects(String stream) {
+        return reads(stream) || writes(stream);
+    }
+
+    /** The start of some names with this prefix that the token may not read; empty if it may read them all. */
+    public Optional<String> unreadable(String prefix) {
+        return has(READER) ? Optional.empty() : readable.uncovered(prefix);
+    }
+
+    /** The names and prefixes with {@code *} among which all readable streams are, in the order of their text. */
+    public List<String> readablePatterns() {
+        return has(READER) ? List.of("*") : readable.patterns();
+    }
+}

@@ -1,0 +1,81 @@
+package io.replicatedlog.access;
+
+import io.replicatedlog.log.StreamName;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The streams that some roles name: exact names, and prefixes that end with {@code *}. A prefix covers the streams of
+ * consumers only if it starts as they do, so {@code c*} does not let a token move a consumer. Not changed after
+ * {@link Rights} has filled it.
+ */
+final class StreamSet {
+
+    /** The starts of a consumer's streams. */
+    static final List<String> OF_CONSUMERS = List.of("consumer:", "failed:");
+
+    private final Set<String> names = new HashSet<>();
+
+    /** In each of these sets no prefix starts with another one. So only the floor of a name can be its prefix. */
+    private final NavigableSet<String> prefixes = new TreeSet<>();
+
+    private final NavigableSet<String> consumerPrefixes = new TreeSet<>();
+
+    static boolean isPattern(String text) {
+        return text.endsWith("*") ? StreamName.isPrefix(withoutStar(text)) : StreamName.isValid(text);
+    }
+
+    private static String withoutStar(String pattern) {
+        return pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
+    }
+
+    void add(String pattern) {
+        String start = withoutStar(pattern);
+        if (start.equals(pattern)) {
+            names.add(pattern);
+        } else if (!hasPrefixOf(start)) {
+            prefixesFor(start).removeIf(longer -> longer.startsWith(start));
+            prefixesFor(start).add(start);
+        }
+    }
+
+    boolean isEmpty() {
+        return names.isEmpty() && prefixes.isEmpty() && consumerPrefixes.isEmpty();
+    }
+
+    boolean has(String name) {
+        return !name.isEmpty() && (names.contains(name) || hasPrefixOf(name));
+    }
+
+    /** The start of some names with this prefix that are not in this set; empty if all are. */
+    Optional<String> uncovered(String prefix) {
+        return Stream.concat(Stream.of(prefix), OF_CONSUMERS.stream().filter(start -> start.startsWith(prefix)))
+                .filter(start -> !hasPrefixOf(start))
+                .findFirst();
+    }
+
+    List<String> patterns() {
+        Stream<String> starred =
+                Stream.concat(prefixes.stream(), consumerPrefixes.stream()).map(prefix -> prefix + '*');
+        return Stream.concat(names.stream(), starred)
+                .sorted(Comparator.comparing(StreamSet::withoutStar))
+                .toList();
+    }
+
+    private boolean hasPrefixOf(String text) {
+        String floor = prefixesFor(text).floor(text);
+        return floor != null && text.startsWith(floor);
+    }
+
+    private NavigableSet<String> prefixesFor(String text) {
+        return text.startsWith(OF_CONSUMERS.get(0)) || text.startsWith(OF_CONSUMERS.get(1))
+                ? consumerPrefixes
+                : prefixes;
+    }
+}

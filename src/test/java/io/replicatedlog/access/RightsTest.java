@@ -1,0 +1,95 @@
+package io.replicatedlog.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RightsTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            log-reader:order-*                     | order-17          | true  | false
+            log-reader:order-*                     | order-            | true  | false
+            log-reader:order-*                     | order             | false | false
+            log-reader:order-*                     | Order-17          | false | false
+            log-reader:order-*                     | ''                | false | false
+            log-writer:payments                    | payments          | false | true
+            log-writer:payments                    | payments2         | false | false
+            log-writer:a* log-writer:ab-* log-writer:b | ac            | false | true
+            log-writer:*                           | anything          | false | true
+            log-writer:*                           | ''                | false | false
+            log-writer:* log-reader:*              | consumer:billing  | false | false
+            log-writer:consumer* log-reader:f*     | consumer:billing  | false | false
+            log-writer:failed* log-reader:f*       | failed:billing    | false | false
+            log-writer:c* log-reader:consumer:*    | consumer:billing  | true  | false
+            log-writer:consumer:billing            | consumer:billing  | false | true
+            log-consumer:billing                   | consumer:billing  | true  | true
+            log-consumer:billing                   | failed:billing    | true  | true
+            log-consumer:billing                   | consumer:billing2 | false | false
+            log-consumer:billing                   | billing           | false | false
+            log-consumer:*                         | order-17          | false | false
+            log-backup                             | order-17          | false | false
+            log-reader                             | ''                | true  | false
+            log-writer                             | consumer:billing  | false | true
+            log-admin                              | ''                | true  | true
+            """)
+    void shouldAllowOnlyTheStreamsOfItsRoles(String roles, String stream, boolean reads, boolean writes) {
+        Rights rights = rights(roles);
+
+        assertThat(List.of(rights.reads(stream), rights.writes(stream), rights.expects(stream)))
+                .containsExactly(reads, writes, reads || writes);
+        assertThat(rights.malformed()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            log-reader:order-*                                       | order-    |
+            log-reader:order-*                                       | order-1   |
+            log-reader:order-*                                       | order     | order
+            log-reader:order-*                                       | ''        | ''
+            log-reader:order-17                                      | order-17  | order-17
+            log-reader:c*                                            | cu        |
+            log-reader:c*                                            | c         | consumer:
+            log-reader:* log-reader:consumer:*                       | ''        | failed:
+            log-reader:* log-consumer:*                              | ''        |
+            log-consumer:billing                                     | consumer: | consumer:
+            log-writer                                               | order-    | order-
+            """)
+    void shouldAllowAPrefixOnlyIfItMayReadAllOfItsStreams(String roles, String prefix, String unreadable) {
+        assertThat(rights(roles).unreadable(prefix)).isEqualTo(Optional.ofNullable(unreadable));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "log-writer:",
+                "log-writer:**",
+                "log-writer:*-eu",
+                "log-writer:a*b*",
+                "log-writer: a",
+                "log-writer:a,b",
+                "log-writer:\u043erder-*",
+                "log-writer:a\n",
+                "log-writer ",
+                "log-writer*",
+                "log-writers:a",
+                "log-consumer",
+                "log-admin:a",
+                "log-backup:*"
+            })
+    void shouldGrantNothingForAMalformedRole(String role) {
+        Rights rights = new Rights(Set.of(role));
+
+        assertThat(rights.hasAnyRole()).isFalse();
+        assertThat(rights.malformed()).containsExactly(role);
+    }
+
+    private static Rights rights(String roles) {
+        return new Rights(Set.of(roles.split(" ")));
+    }
+}
