@@ -174,7 +174,8 @@ final class MeteredCluster implements AutoCloseable {
                 new WriteQuorum(1),
                 Set.of(),
                 Optional.empty(),
-                SpanContext.getInvalid());
+                SpanContext.getInvalid(),
+                "");
         try {
             cluster.primary().ifPresent(node -> node.process().append(append, OptionalInt.empty()));
         } catch (ReplicatedLogException e) {
