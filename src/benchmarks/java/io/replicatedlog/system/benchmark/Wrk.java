@@ -50,6 +50,21 @@ final class Wrk {
                         + "]]\n");
     }
 
+    /**
+     * Sends the same request with a token.
+     *
+     * @param json to post; empty to get the URL
+     */
+    static Result authorized(String url, int connections, int seconds, String token, String json) {
+        String post =
+                "wrk.method = 'POST'\nwrk.headers['Content-Type'] = 'application/json'\nwrk.body = [[" + json + "]]\n";
+        return run(
+                url,
+                connections,
+                seconds,
+                "wrk.headers['Authorization'] = 'Bearer " + token + "'\n" + (json.isEmpty() ? "" : post));
+    }
+
     /** Gets the same path repeatedly. */
     static Result get(String url, int connections, int seconds) {
         return run(url, connections, seconds, "wrk.method = 'GET'\n");

@@ -314,7 +314,7 @@ class RightsIT {
 
         Files.writeString(cluster.revoked, "leaver\nid-1\n");
 
-        await().until(() -> byName.append("quiet", "m", 4, 0).status() == 401);
+        await().until(() -> byName.get("/api/v1/cluster").status() == 401);
         await().until(() -> byId.get("/api/v1/cluster").body().contains("The token is revoked"));
         assertThat(primary.admin()
                         .with(cluster.tokens.with(claims.formatted("id-2")))

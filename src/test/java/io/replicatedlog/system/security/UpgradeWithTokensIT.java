@@ -1,0 +1,100 @@
+package io.replicatedlog.system.security;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.released.Release;
+import io.replicatedlog.system.fixture.LastRelease;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SideBySide;
+import io.replicatedlog.system.fixture.Tokens;
+import jakarta.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** During a rolling upgrade, the last release refuses a limited token, and writers are recorded once that release is gone. */
+@SideBySide
+class UpgradeWithTokensIT {
+
+    private final Tokens tokens = new Tokens();
+    private final String limited = tokens.named("orders", "log-writer:order-*", "log-reader:order-*");
+    private final String unlimited = tokens.named("legacy", "log-writer");
+
+    @Test
+    void shouldNeverWidenALimitedToken() throws IOException {
+        Path key = Path.of("target/system-tests/upgrade-with-tokens.pem").toAbsolutePath();
+        Map<String, String> secured = Map.of(
+                "CLIENT_AUTHENTICATION", "jwt",
+                "MP_JWT_VERIFY_ISSUER", Tokens.ISSUER,
+                "MP_JWT_VERIFY_PUBLICKEY_LOCATION", tokens.writePublicKey(key).toString(),
+                "REPLICATEDLOG_CLUSTER_SECRET", "a-secret-of-the-cluster",
+                "REPLICATEDLOG_FAILOVER", "manual");
+        Map<String, String> released =
+                LibertyCluster.with(secured, LastRelease.build(Release.WITH_CONSUMERS, "with-tokens"));
+        try (LibertyNode updated = LibertyCluster.node(
+                        "upgrade-with-tokens",
+                        "updated",
+                        LibertyCluster.with(secured, Map.of("APP_MODE", "SECONDARY")));
+                LibertyNode old = LibertyCluster.coldNode(
+                        "upgrade-with-tokens",
+                        "old",
+                        LibertyCluster.with(
+                                released, Map.of("APP_MODE", "PRIMARY", "SECONDARY_URLS", updated.url())))) {
+            LogClient admin = updated.client().with(tokens.of("log-admin"));
+            updated.launch();
+            old.launch().awaitReady();
+            updated.awaitReady();
+
+            awaitAppend(updated, unlimited, "to the old primary");
+            assertThat(List.of(append(old, "order-1"), append(updated, "order-1")))
+                    .containsOnly(403);
+            assertThat(old.client().with(limited).get("/api/v1/streams/order-1").status())
+                    .isEqualTo(403);
+
+            assertThat(admin.post("/api/v1/cluster/primary", "{\"node\":\"" + updated.url() + "\"}")
+                            .status())
+                    .isEqualTo(200);
+            awaitAppend(old, unlimited, "through the old secondary");
+            assertThat(List.of(append(old, "order-1"), append(updated, "salary-1"), append(updated, "order-1")))
+                    .containsExactly(403, 403, 200);
+
+            old.stop();
+            old.configure(Map.of(
+                    "WLP_USER_DIR",
+                    Path.of("target/liberty/wlp/usr").toAbsolutePath().toString()));
+            old.launch().awaitReady();
+            await().atMost(Duration.ofMinutes(1)).until(() -> updated.log().contains("records of version 3"));
+            awaitAppend(old, limited, "upgraded");
+
+            assertThat(admin.get("/api/v1/entries")
+                            .json()
+                            .getJsonArray("entries")
+                            .getValuesAs(JsonObject.class))
+                    .extracting(entry -> entry.getString("message") + " by " + entry.getString("by", "unknown"))
+                    .containsExactly(
+                            "to the old primary by unknown",
+                            "through the old secondary by unknown",
+                            "limited by unknown",
+                            "upgraded by orders");
+        }
+    }
+
+    private int append(LibertyNode node, String stream) {
+        return node.client().with(limited).append(stream, "limited", 2, 30_000).status();
+    }
+
+    /** Repeats only while the log has no primary, or is read-only. */
+    private static void awaitAppend(LibertyNode node, String token, String message) {
+        LogClient.Answer answer = await().atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> node.client().with(token).append("order-1", message, 2, 30_000),
+                        last -> last.status() != 503);
+        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
+    }
+}
