@@ -102,14 +102,15 @@ class AuditIT {
                         .contains(
                                 copy + ": entry 7 is not what was sealed: another message\n",
                                 copy + ": entry 11 is not what was sealed: another time\n",
+                                copy + ": entry 13 is not what was sealed: another writer\n",
                                 copy + ": entry 24 is not what was sealed: another stream\n");
             }
             assertThat(findings)
                     .contains(
                             primary + ": the log is shorter than what was sealed: entries 25 to 29 were removed\n",
-                            primary + ": 22 entries match; 3 differ\n",
+                            primary + ": 21 entries match; 4 differ\n",
                             secondary + ": entry 2 is not what was sealed: another message\n",
-                            secondary + ": 21 entries match; 4 differ\n");
+                            secondary + ": 20 entries match; 5 differ\n");
             assertThat(run(1, SEAL)).contains("The log was replaced: the log ends at offset 25");
         }
         restoreOlderBackup();
@@ -150,7 +151,7 @@ class AuditIT {
         }
     }
 
-    /** Changes a message, a time and a stream, and removes the last five entries. Every checksum is right afterwards. */
+    /** Changes a message, a time, a writer and a stream, and removes the last five entries. Every checksum is right afterwards. */
     private static void forge(LibertyNode node, Consumer<List<Entry>> more) throws Exception {
         Path segment = node.lastSegment();
         List<Entry> entries = SampleRecords.list(Records.parse(0, ByteBuffer.wrap(Files.readAllBytes(segment))));
@@ -158,6 +159,7 @@ class AuditIT {
         entries.set(
                 11, changed(entries.get(11), -1, "account-a", entries.get(11).message()));
         entries.set(24, changed(entries.get(24), 0, "account-b", entries.get(24).message()));
+        entries.set(13, writtenBy(entries.get(13), "scapegoat"));
         more.accept(entries);
         Files.write(segment, SampleRecords.encode(entries.subList(0, 25)));
 
@@ -176,6 +178,20 @@ class AuditIT {
                             old.members(),
                             old.recordVersion()));
         }
+    }
+
+    private static Entry writtenBy(Entry entry, String writer) {
+        return new Entry(
+                entry.offset(),
+                entry.epoch(),
+                entry.timestamp(),
+                entry.group(),
+                entry.key(),
+                entry.stream(),
+                entry.previous(),
+                entry.message(),
+                entry.kind(),
+                writer);
     }
 
     private static Entry changed(Entry entry, long laterMs, String stream, String message) {

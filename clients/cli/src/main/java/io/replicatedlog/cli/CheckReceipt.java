@@ -41,7 +41,8 @@ final class CheckReceipt implements Callable<Integer> {
         shell.show(message + (isExact ? "" : ", without its last line end or byte-order mark,")
                 + " was sealed as entry " + leaf.offset()
                 + (leaf.stream().isEmpty() ? "" : " in stream " + leaf.stream())
-                + ", with the time " + Instant.ofEpochMilli(leaf.timestamp()));
+                + ", with the time " + Instant.ofEpochMilli(leaf.timestamp())
+                + (leaf.writer().isEmpty() ? "" : ", written by " + leaf.writer()));
         return 0;
     }
 }

@@ -79,7 +79,8 @@ final class LeafPages {
             if (entry.offset() != expected) {
                 throw new CommandFailure("The node sent entry " + entry.offset() + " in place of " + expected);
             }
-            leaves.add(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message()));
+            leaves.add(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message())
+                    .by(entry.by()));
         }
         return new Page(from, from, leaves);
     }

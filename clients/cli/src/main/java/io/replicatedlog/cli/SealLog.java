@@ -183,7 +183,9 @@ final class SealLog implements Callable<Integer> {
 
     /** Only a leaf can record a replacement. The leaf comes from the evidence: the auditor has accepted no change of it. */
     private static void repeatLeafBefore(long offset, Sealer sealer) throws IOException {
-        sealer.add(sealer.leafAt(offset - 1).orElseThrow(SealLog::noEntryToSeal));
+        if (!sealer.repeat(offset - 1)) {
+            throw noEntryToSeal();
+        }
     }
 
     private static CommandFailure noEntryToSeal() {
@@ -217,7 +219,7 @@ final class SealLog implements Callable<Integer> {
         if (earlier.isPresent()) {
             throw new CommandFailure("--accept-replaced " + from + " is too high: " + earlier.get());
         }
-        if (!isReplaced && (from == sealer.end() || !differs(from, sealer.leafAt(from), feed, head))) {
+        if (!isReplaced && (from == sealer.end() || !differs(from, sealer, feed, head))) {
             throw new CommandFailure("--accept-replaced " + from + " has nothing to accept: no sealed entry differs"
                     + " at that offset. Name the lowest offset that differs, or seal without the option");
         }
@@ -232,16 +234,15 @@ final class SealLog implements Callable<Integer> {
         if (head.committed() < offset) {
             return Optional.of("the log ends at offset " + head.committed() + ", not at " + offset + " or later");
         }
-        Optional<Leaf> sealed = sealer.leafAt(offset - 1);
-        return sealed.isPresent() && differs(offset - 1, sealed, feed, head)
+        return sealer.leafAt(offset - 1).isPresent() && differs(offset - 1, sealer, feed, head)
                 ? Optional.of("entry " + (offset - 1) + " is not what was sealed")
                 : Optional.empty();
     }
 
     /** Returns whether the log still has an entry at this offset, and that is not the sealed one. */
-    private static boolean differs(long offset, Optional<Leaf> sealed, Feed feed, FeedPage head) {
+    private static boolean differs(long offset, Sealer sealer, Feed feed, FeedPage head) throws IOException {
         List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
-        return !found.isEmpty() && !sealed.equals(Optional.of(found.get(0)));
+        return !found.isEmpty() && !sealer.hasSealed(found.get(0));
     }
 
     private static LeafPages pages(Feed feed, FeedPage head, long from, long end) {

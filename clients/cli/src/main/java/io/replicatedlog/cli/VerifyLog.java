@@ -237,7 +237,8 @@ final class VerifyLog implements Callable<Integer> {
             progress.accept(records.first() - content.start());
             for (Entry entry : records) {
                 if (entry.offset() < end) {
-                    comparison.compare(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message()));
+                    comparison.compare(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message())
+                            .by(entry.writer()));
                 } else if (entry.offset() == firstUnsealed && firstUnsealed < content.end()) {
                     oldest.set(Instant.ofEpochMilli(entry.timestamp()));
                 }

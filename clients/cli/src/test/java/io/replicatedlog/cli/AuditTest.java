@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -120,6 +121,69 @@ class AuditTest {
         assertFailure(run("check @message @message --verifier " + verifier), 1, "is not a receipt");
         assertFailure(run("prove @evidence 1235"), 1, "Entry 1235 is not sealed");
         assertFailure(run("prove @evidence 1235 --leaf"), 1, "Leaf 1235 is not sealed");
+    }
+
+    @Test
+    void shouldNoticeAChangedARemovedAndAnAddedWriter() {
+        IntStream.of(1, 2, 4, 5, 6).forEach(offset -> log.set(offset, new Entry(offset, "", "m", "orders")));
+        succeed(SEAL);
+        assertThat(succeed(VERIFY)).endsWith("NODE: 20 entries match\n").doesNotContain("writer");
+
+        log.set(1, new Entry(1, "", "m", "mail"));
+        log.set(2, new Entry(2, "", "m"));
+        log.set(3, new Entry(3, "", "m3", "orders"));
+        log.set(4, new Entry(4, "by=orders", "m"));
+        Result result = run(VERIFY);
+
+        assertFailure(result, 1, DIFFERS);
+        assertThat(result.out())
+                .contains(
+                        "entry 1 is not what was sealed: another writer\n",
+                        "entry 2 is not what was sealed: another writer\n",
+                        "entry 3 is not what was sealed: another writer\n",
+                        "entry 4 is not what was sealed: another stream, another writer\n",
+                        "16 entries match; 4 differ");
+    }
+
+    @Test
+    void shouldSealTheLongestWritersEncodedAndShowThemInReceipts() throws IOException {
+        String stream = "s".repeat(200);
+        String name = "<b> +%*~\u00fc" + "\u20ac".repeat(82);
+        log.fillTo(256, "m");
+        IntStream.range(0, 256).forEach(offset -> log.set(offset, new Entry(offset, stream, "paid", name)));
+        succeed(SEAL);
+        succeed(VERIFY);
+        Files.writeString(folder.resolve("message"), "paid");
+        Files.writeString(folder.resolve("receipt"), succeed("prove @evidence 17"));
+
+        assertThat(Files.readString(folder.resolve("evidence/tile/entries/000"), ISO_8859_1))
+                .contains(stream + " by=%3Cb%3E%20%2B%25%2A~%C3%BC" + "%E2%82%AC".repeat(82) + "\n");
+        assertThat(succeed("check @receipt @message --verifier " + verifier)).endsWith(", written by " + name + "\n");
+    }
+
+    @Test
+    void shouldCountTheWritersThatAnEarlierReleaseHasNotSealed() throws IOException {
+        succeed(SEAL);
+        log.fillTo(23, "m");
+        Path ranges = folder.resolve("evidence/writers");
+        String before = Files.readString(ranges);
+        succeed(SEAL);
+        Files.writeString(ranges, before); // an earlier release knows neither this file nor the writers
+        IntStream.of(21, 22).forEach(offset -> log.set(offset, new Entry(offset, "", "m" + offset, "orders")));
+        log.fillTo(25, "m");
+
+        assertThat(succeed(SEAL)).startsWith("sealed 2 new entries");
+        assertThat(succeed(VERIFY))
+                .contains("NODE: 2 entries have writers that an earlier release did not seal", "25 entries match");
+        Files.writeString(folder.resolve("message"), "m22");
+        Files.writeString(folder.resolve("receipt"), succeed("prove @evidence 22"));
+        assertThat(succeed("check @receipt @message --verifier " + verifier)).doesNotContain("written by");
+
+        log.set(23, new Entry(23, "", "m23", "orders"));
+        assertThat(run(VERIFY).out()).contains("entry 23 is not what was sealed: another writer");
+        log.cutTo(23);
+        succeed(SEAL + " --accept-replaced 23"); // repeats the leaf of entry 22
+        assertThat(succeed(VERIFY)).contains("2 entries have writers");
     }
 
     @Test

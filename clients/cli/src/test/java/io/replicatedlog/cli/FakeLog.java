@@ -18,7 +18,12 @@ import java.util.function.UnaryOperator;
 /** A node that answers reads of pages from a list, which the test can change as no honest node would. Guarded by its monitor. */
 final class FakeLog implements AutoCloseable {
 
-    record Entry(long timestamp, String stream, String message) {}
+    record Entry(long timestamp, String stream, String message, String by) {
+
+        Entry(long timestamp, String stream, String message) {
+            this(timestamp, stream, message, "");
+        }
+    }
 
     private final HttpServer server;
     private final List<Entry> entries = new ArrayList<>();
@@ -89,7 +94,7 @@ final class FakeLog implements AutoCloseable {
         for (int offset = from; offset < entries.size() && page.size() < Math.min(limit, pageEntries); offset++) {
             Entry entry = entries.get(offset);
             page.add("{'offset':" + offset + ",'epoch':1,'timestamp':" + entry.timestamp() + ",'stream':'"
-                    + entry.stream() + "','message':'" + entry.message() + "'}");
+                    + entry.stream() + "','message':'" + entry.message() + "','by':'" + entry.by() + "'}");
         }
         return "{'entries':" + page + ",'next':" + (from + page.size()) + ",'start':" + start + ",'committed':"
                 + entries.size() + "}";

@@ -21,6 +21,9 @@ final class BatchQueue {
     /** The HTTP status for a request that exceeds the size limit of the log. */
     private static final int TOO_LARGE = 413;
 
+    /** The HTTP status for a request with a stream that the token may not write. */
+    private static final int FORBIDDEN = 403;
+
     /** The type of the refusal of a request that would create a stream beyond the limit of the log. */
     private static final String TOO_MANY_STREAMS = "too-many-streams";
 
@@ -132,7 +135,8 @@ final class BatchQueue {
      */
     boolean putBackHalves(MessageBatch batch, RefusedException refused) {
         boolean isTooLarge = refused.status() == TOO_LARGE && batch.messageCount() > 1;
-        if (!isTooLarge && !(refused.type().equals(TOO_MANY_STREAMS) && batch.lineCount() > 1)) {
+        boolean isForAStream = refused.status() == FORBIDDEN || refused.type().equals(TOO_MANY_STREAMS);
+        if (!isTooLarge && !(isForAStream && batch.lineCount() > 1)) {
             return false;
         }
         List<MessageBatch> halves = batch.split();

@@ -12,8 +12,8 @@ interface Delivered {
     /** Starts a connection. @return the offset of the first entry to request from the node */
     long startConnection();
 
-    /** Returns whether the started connection must read the whole log, although the subscriber follows a stream. */
-    default boolean asksWholeLog() {
+    /** Returns whether the started connection must only find out what has become of the entry at offset 0. */
+    default boolean asksStart() {
         return false;
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * which no fail-over removes; therefore the subscription then fails with a {@link LogReplacedException}.
  *
  * <p>Offset 0 is an exception. From there a node reports no trim for a stream that has lost all its entries. So if the entry at 0 is
- * missing, the next connection asks the whole log whether that offset was trimmed.
+ * missing, the next connection reads a page, which has the start of the log.
  *
  * <p>Not thread-safe.
  */
@@ -28,7 +28,7 @@ final class DeliveredStreamEntries implements Delivered {
     /** Set until the connection has shown that its log has the last delivered entry. */
     private boolean isComparing;
 
-    private boolean asksWholeLog;
+    private boolean asksStart;
 
     private boolean mustReconnect;
 
@@ -51,8 +51,8 @@ final class DeliveredStreamEntries implements Delivered {
     }
 
     @Override
-    public boolean asksWholeLog() {
-        return asksWholeLog;
+    public boolean asksStart() {
+        return asksStart;
     }
 
     @Override
@@ -62,7 +62,7 @@ final class DeliveredStreamEntries implements Delivered {
 
     @Override
     public List<LogEvent> receiveEntry(LogEvent.Entry entry) {
-        if (asksWholeLog) {
+        if (asksStart) {
             requireLast(entry.position().equals(last)); // a node that has not trimmed yet
             returnToStream();
             return List.of();
@@ -81,7 +81,7 @@ final class DeliveredStreamEntries implements Delivered {
 
     @Override
     public void receiveExamined(long offset) {
-        if (asksWholeLog) {
+        if (asksStart) {
             return;
         }
         if (isComparing && offset >= last.offset()) {
@@ -93,12 +93,12 @@ final class DeliveredStreamEntries implements Delivered {
 
     private void missLast() {
         requireLast(last.offset() == 0);
-        asksWholeLog = true;
+        asksStart = true;
         mustReconnect = true;
     }
 
     private void returnToStream() {
-        asksWholeLog = false;
+        asksStart = false;
         mustReconnect = true;
     }
 
@@ -120,7 +120,7 @@ final class DeliveredStreamEntries implements Delivered {
      */
     @Override
     public List<LogEvent> receiveTrimmed(long start) {
-        if (asksWholeLog) {
+        if (asksStart) {
             from = next;
             returnToStream();
             return List.of();

@@ -32,4 +32,9 @@ interface Events<E> {
 
     /** Returns the length of an event's message; 0 if it has none. */
     int characters(E event);
+
+    /** Returns whether the next connection must only find out what has become of a stream's entry at offset 0. */
+    default boolean asksStart() {
+        return false;
+    }
 }

@@ -80,7 +80,7 @@ public class Feed {
      */
     public CompletionStage<Bookmark> find(Instant time, Level level) {
         String query = "since=" + time + "&until=" + time + "&limit=1&level=" + committed(level);
-        return reader.stage(reader.fetch(NodeRequest.read(Selection.WHOLE_LOG.path() + query, ""), reply -> {
+        return reader.stage(reader.fetch(NodeRequest.read(selection.path() + query, ""), reply -> {
             FeedPage page = ReplyJson.feedPage(reply, reply.logId(), false);
             return page.next().offset() > page.start()
                     ? page.next()

@@ -25,6 +25,14 @@ public sealed interface FeedEvent {
             return new Bookmark(logId, offset + 1);
         }
 
+        /**
+         * Returns the name in the token that appended this entry. Empty if the log has not recorded one, and for an entry that
+         * the application has constructed. The name is no component, so {@code equals} ignores it.
+         */
+        public String by() {
+            return EntryWriters.of(this);
+        }
+
         /** Parses the message. Empty unless it is one JSON object or array. */
         public Optional<JsonStructure> data() {
             return ClientJson.structure(message);

@@ -7,6 +7,7 @@ import io.replicatedlog.client.internal.events.Connection;
 import io.replicatedlog.client.internal.events.EventConnection;
 import io.replicatedlog.client.internal.events.EventParser;
 import io.replicatedlog.client.internal.events.PageConnection;
+import io.replicatedlog.client.internal.events.StartConnection;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.http.Reply;
@@ -222,7 +223,9 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     private void connect() {
         Route.Next next = nodes.route().next(nodes.time().nowMs());
-        if (next.waitMs() == 0) {
+        if (next.waitMs() == 0 && source.asksStart()) {
+            open(new StartConnection(nodes, next.node(), steps, this));
+        } else if (next.waitMs() == 0) {
             open(
                     readsPages
                             ? new PageConnection(nodes, next.node(), steps, this)

@@ -45,6 +45,7 @@ import java.util.function.Consumer;
 public class LogClient implements AutoCloseable {
 
     static final String ENTRIES = "/api/v1/entries";
+    private static final String CLUSTER = "/api/v1/cluster";
 
     private static final AppendOptions OPTIONS = new AppendOptions();
 
@@ -394,13 +395,17 @@ public class LogClient implements AutoCloseable {
     }
 
     /**
-     * Returns the end of the log, which is the offset of the next entry:
+     * Returns the end of the log, which is the offset of the next entry. Every token may ask for
+     * {@link Level#COMMITTED}. The other levels need the role {@code log-reader}; a reader of some streams has {@link Feed#readEnd}:
      *
      * <pre>{@code
      * log.end(Level.LINEARIZABLE).thenAccept(end -> log.follow(end, Level.COMMITTED).subscribe(subscriber));
      * }</pre>
      */
     public CompletionStage<Long> end(Level level) {
+        if (level == Level.COMMITTED) {
+            return reader.get(CLUSTER, reply -> ClientJson.number(reply.body(), "committed"));
+        }
         return reader.get(
                 ENTRIES + "?from=end&limit=1&level=" + level.parameter(),
                 reply -> ReplyJson.page(reply).end());
@@ -414,7 +419,7 @@ public class LogClient implements AutoCloseable {
      * }</pre>
      */
     public CompletionStage<JsonObject> cluster() {
-        return reader.get("/api/v1/cluster", reply -> ClientJson.object(reply.body()));
+        return reader.get(CLUSTER, reply -> ClientJson.object(reply.body()));
     }
 
     /**

@@ -14,6 +14,14 @@ public sealed interface LogEvent {
     record Entry(long offset, long epoch, long timestamp, String message) implements LogEvent {
 
         /**
+         * Returns the name in the token that appended this entry. Empty if the log has not recorded one, and for an entry that
+         * the application has constructed. The name is no component, so {@code equals} ignores it.
+         */
+        public String by() {
+            return EntryWriters.of(this);
+        }
+
+        /**
          * Returns the position of this entry. An application stores the position to continue after this entry later.
          */
         public Position position() {

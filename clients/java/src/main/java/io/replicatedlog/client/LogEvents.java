@@ -16,7 +16,12 @@ record LogEvents(String path, Delivered delivered, Level level) implements Event
     @Override
     public NodeRequest startConnection() {
         String query = "?from=" + delivered.startConnection() + "&level=" + level.parameter();
-        return NodeRequest.read((delivered.asksWholeLog() ? LogClient.ENTRIES : path) + query);
+        return NodeRequest.read(path + query);
+    }
+
+    @Override
+    public boolean asksStart() {
+        return delivered.asksStart();
     }
 
     @Override

@@ -57,7 +57,8 @@ public sealed class RefusedException extends LogException permits LogReplacedExc
 
     /**
      * Returns the end of the log, or of the {@linkplain LogStream stream}, if it differs from the
-     * {@linkplain AppendOptions#expectedEnd(long) expected end} ({@code end-moved}).
+     * {@linkplain AppendOptions#expectedEnd(long) expected end} ({@code end-moved}). Empty if the token may not read the
+     * stream.
      */
     public OptionalLong end() {
         return end < 0 ? OptionalLong.empty() : OptionalLong.of(end);

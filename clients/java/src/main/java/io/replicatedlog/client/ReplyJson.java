@@ -45,13 +45,14 @@ final class ReplyJson {
     }
 
     static FeedEvent.Entry feedEntry(JsonObject entry, String logId) {
-        return new FeedEvent.Entry(
+        FeedEvent.Entry parsed = new FeedEvent.Entry(
                 logId,
                 number(entry, "offset"),
                 number(entry, "epoch"),
                 number(entry, "timestamp"),
                 entry.getString("stream", ""),
                 entry.getString("message"));
+        return EntryWriters.attach(parsed, entry.getString("by", ""));
     }
 
     static List<StreamInfo> streams(Reply reply) {
@@ -66,10 +67,11 @@ final class ReplyJson {
     }
 
     private static LogEvent.Entry entry(JsonObject entry) {
-        return new LogEvent.Entry(
+        LogEvent.Entry parsed = new LogEvent.Entry(
                 number(entry, "offset"),
                 number(entry, "epoch"),
                 number(entry, "timestamp"),
                 entry.getString("message"));
+        return EntryWriters.attach(parsed, entry.getString("by", ""));
     }
 }

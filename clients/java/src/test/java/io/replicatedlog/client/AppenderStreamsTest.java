@@ -114,4 +114,25 @@ class AppenderStreamsTest extends AppenderFixture {
         assertThat(plain.join().offset()).isEqualTo(1);
         assertThat(known.join().offset()).isEqualTo(2);
     }
+
+    @Test
+    void shouldRefuseOnlyMessagesOfStreamsThatTheTokenMayNotWrite() {
+        CompletableFuture<Appended> before = append("x", "own", OPTIONS);
+        CompletableFuture<Appended> forbidden = append("y", "foreign", OPTIONS);
+        CompletableFuture<Appended> after = append("z", "own", OPTIONS);
+        first.stored(0);
+        for (int offset = 1; !nodes.isQuiet(); ) {
+            Sent sent = nodes.next();
+            if (sent.body().contains("foreign")) {
+                sent.refuse(403, "forbidden", "no");
+            } else {
+                sent.stored(offset++);
+            }
+        }
+
+        assertThat(failure(forbidden)).isInstanceOf(RefusedException.class);
+        assertThat(List.of(before, after))
+                .extracting(stage -> stage.join().offset())
+                .containsExactly(1L, 2L);
+    }
 }

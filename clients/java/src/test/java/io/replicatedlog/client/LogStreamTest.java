@@ -199,11 +199,14 @@ class LogStreamTest {
     /** From offset 0, a node treats a stream that has lost all entries as one that never existed. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void shouldAskTheWholeLogWhetherTheEntryAtOffsetZeroWasTrimmed(boolean isTrimmed) {
-        node.answer(PATH, exchange -> sendEvents(exchange, HttpNode.from(exchange) == 0 ? "id: 40\n\n" : event(41)));
-        node.answer(
-                "/api/v1/entries",
-                exchange -> sendEvents(exchange, isTrimmed ? "event: trimmed\ndata: {\"start\":9}\n\n" : event(0)));
+    void shouldAskForAPageWhetherTheEntryAtOffsetZeroWasTrimmed(boolean isTrimmed) {
+        node.answer(PATH, exchange -> {
+            if (exchange.getRequestURI().getQuery().contains("limit=1")) {
+                HttpNode.send(exchange, 200, "{\"entries\":[],\"start\":" + (isTrimmed ? 9 : 0) + ",\"committed\":41}");
+            } else {
+                sendEvents(exchange, HttpNode.from(exchange) == 0 ? "id: 40\n\n" : event(41));
+            }
+        });
         CompletableFuture<Object> first = new CompletableFuture<>();
 
         order.follow(Position.parse("0@2"), first::complete)

@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.audit;
 
 import io.replicatedlog.cli.audit.Runs.Run;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class Comparison {
 
     private final TiledTree tree;
     private final List<Run> runs;
+    private final WriterRanges writers;
     private final long end;
     private final long keptSinceMs;
     private final Consumer<String> report;
@@ -43,6 +45,9 @@ public final class Comparison {
     private long matches;
     private long differences;
 
+    /** The number of matching entries whose writers are not sealed. */
+    private long unsealedWriters;
+
     /** The number of entries that the copy has inside accepted gaps. */
     private long unsealed;
 
@@ -50,7 +55,8 @@ public final class Comparison {
     private Verdict verdict = Verdict.MATCHES;
 
     /** @param keptSinceMs entries with this timestamp or a later one must not be trimmed */
-    public Comparison(Evidence evidence, Runs runs, long keptSinceMs, Consumer<String> report) {
+    public Comparison(Evidence evidence, Runs runs, long keptSinceMs, Consumer<String> report) throws IOException {
+        this.writers = new WriterRanges(evidence);
         this.tree = evidence.tree();
         this.runs = runs.current();
         this.end = runs.end();
@@ -101,9 +107,14 @@ public final class Comparison {
             }
             return;
         }
-        byte[] sealed = tree.leaf(runs.get(run).indexOf(found.offset()));
-        if (Arrays.equals(sealed, found.bytes())) {
+        long index = runs.get(run).indexOf(found.offset());
+        byte[] sealed = tree.leaf(index);
+        // An invalid name could imitate the line of another leaf.
+        if (Arrays.equals(sealed, found.bytes()) && found.hasValidStream() && found.hasValidWriter()) {
             matches++;
+        } else if (writers.excuses(index, Leaf.parse(sealed), found)) {
+            matches++;
+            unsealedWriters++;
         } else if (++differences <= MAX_NAMED_DIFFERENCES) {
             differs("entry " + found.offset() + " is not what was sealed: " + difference(Leaf.parse(sealed), found));
         }
@@ -119,6 +130,9 @@ public final class Comparison {
         }
         if (!sealed.stream().equals(found.stream())) {
             parts.add("another stream");
+        }
+        if (!sealed.writer().equals(found.writer())) {
+            parts.add("another writer");
         }
         return parts.toString();
     }
@@ -174,6 +188,10 @@ public final class Comparison {
             } else {
                 cannotTell(line);
             }
+        }
+        if (unsealedWriters > 0) {
+            report.accept(Words.count(unsealedWriters, "entry has a writer", "entries have writers")
+                    + " that an earlier release did not seal; not checked");
         }
         if (matches + differences > 0) {
             report.accept(Words.count(matches, "entry matches", "entries match")

@@ -30,6 +30,7 @@ public final class Sealer implements Closeable {
     private final DurableFiles files;
     private final TileWriter tiles;
     private final Runs runs;
+    private final WriterRanges writers;
     private final LastCheckpoint last;
 
     /** As of the last commit. */
@@ -46,6 +47,7 @@ public final class Sealer implements Closeable {
         this.last = last;
         last.requireContinuedBy(evidence, directory, key.verifier());
         this.runs = evidence.runs();
+        this.writers = new WriterRanges(evidence);
         this.logId = evidence.note(LOG_ID).strip();
         this.files = new DurableFiles(directory, steps);
         this.tiles = new TileWriter(evidence.tree(), files);
@@ -98,6 +100,14 @@ public final class Sealer implements Closeable {
         return evidence.leafAt(offset);
     }
 
+    /** Returns whether an entry is what the newest committed leaf with its offset has sealed. */
+    public boolean hasSealed(Leaf found) throws IOException {
+        Optional<Leaf> sealed = leafAt(found.offset());
+        return sealed.isPresent()
+                && (sealed.get().equals(found)
+                        || writers.excuses(evidence.indexOf(found.offset()).orElseThrow(), sealed.get(), found));
+    }
+
     /** Empty if the id is unknown. */
     public String logId() {
         return logId;
@@ -112,6 +122,25 @@ public final class Sealer implements Closeable {
         if (!leaf.hasValidStream()) {
             throw new EvidenceException("Entry " + leaf.offset() + " has an invalid name of a stream");
         }
+        if (!leaf.hasValidWriter()) {
+            throw new EvidenceException("Entry " + leaf.offset() + " has an invalid name of a writer");
+        }
+        append(leaf, true);
+    }
+
+    /** Adds the newest committed leaf with this offset again. @return false if there is none */
+    public boolean repeat(long offset) throws IOException {
+        Optional<Leaf> leaf = leafAt(offset);
+        if (leaf.isPresent()) {
+            append(leaf.get(), writers.has(evidence.indexOf(offset).orElseThrow()));
+        }
+        return leaf.isPresent();
+    }
+
+    private void append(Leaf leaf, boolean knowsWriter) {
+        if (knowsWriter) {
+            writers.add(tiles.size());
+        }
         tiles.add(leaf.bytes());
         runs.add(leaf.offset());
     }
@@ -123,6 +152,7 @@ public final class Sealer implements Closeable {
     public void commit() throws IOException {
         byte[] root = tiles.finish();
         putIfChanged(Evidence.RUNS, runs.text());
+        putIfChanged(WriterRanges.FILE, writers.text());
         if (evidence.note(LOG_ID).isBlank()) {
             putIfChanged(LOG_ID, logId + "\n");
         }

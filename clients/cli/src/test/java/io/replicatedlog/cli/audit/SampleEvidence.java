@@ -19,7 +19,8 @@ record SampleEvidence(Path directory, Path keyFile, VerifierKey verifier) {
     }
 
     static Leaf leaf(long offset) {
-        return Leaf.of(offset, 1_000 + offset, offset % 3 == 0 ? "" : "order-" + offset, "message " + offset);
+        return Leaf.of(offset, 1_000 + offset, offset % 3 == 0 ? "" : "order-" + offset, "message " + offset)
+                .by(offset % 5 == 0 ? "service " + offset : "");
     }
 
     SampleEvidence seal(long from, long end) throws IOException {

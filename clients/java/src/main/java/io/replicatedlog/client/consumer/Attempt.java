@@ -127,6 +127,11 @@ final class Attempt implements Delivery {
     }
 
     @Override
+    public String by() {
+        return entry.by();
+    }
+
+    @Override
     public long offset() {
         return entry.offset();
     }

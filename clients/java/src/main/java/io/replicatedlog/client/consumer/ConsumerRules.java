@@ -337,7 +337,7 @@ final class ConsumerRules {
 
     private void readAgain(Failure failure, long waitMs) {
         if (failure.kind() == Failure.Kind.FORBIDDEN) {
-            abort("its token needs the roles log-reader and log-writer", failure.cause());
+            abort("its token lacks a role", failure.cause());
         } else if (failure.kind() == Failure.Kind.REPLACED) {
             startOver();
         }

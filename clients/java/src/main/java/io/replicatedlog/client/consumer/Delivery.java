@@ -9,6 +9,11 @@ public interface Delivery {
     /** Returns the name of the entry's stream. */
     String stream();
 
+    /** Returns the name in the token that appended the entry; empty if the log has not recorded one. */
+    default String by() {
+        return "";
+    }
+
     /** Returns the offset of the entry in the log. */
     long offset();
 

@@ -44,7 +44,8 @@ public interface LogConsumer extends AutoCloseable {
     /**
      * Completes when the consumer was closed. Completes exceptionally with a
      * {@link io.replicatedlog.client.RefusedException} if the consumer cannot work with its token, which needs the roles
-     * {@code log-reader} and {@code log-writer}; the consumer also logs that. After any other failure, such as a log that is read-only or
+     * {@code log-consumer:NAME}, {@code log-reader:STREAMS} for its input and {@code log-writer:STREAMS} for its output, or wider
+     * ones; the consumer also logs that. After any other failure, such as a log that is read-only or
      * cannot be reached, the consumer logs a warning and tries again.
      */
     CompletionStage<Void> ended();
