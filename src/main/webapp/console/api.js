@@ -5,8 +5,12 @@ const PATIENCE_MS = 5000;
 
 let token = null;
 
+/** The refusals of reads with this token, by their scope. They are not sent again, because nodes count refusals for an alert. */
+let refusals = new Map();
+
 export function useToken(value) {
   token = value;
+  refusals = new Map();
 }
 
 /** Returns whether requests carry a token. */
@@ -23,14 +27,30 @@ export class Refused extends Error {
   }
 }
 
+/** The part of a read that decides which role it needs. */
+function scopeOf(path) {
+  const [route, query] = path.split('?');
+  return route.endsWith('/entries') ? `${route} ${new URLSearchParams(query).get('prefix')}` : route;
+}
+
+export function isForbidden(error) {
+  return error instanceof Refused && error.status === 403;
+}
+
 /** Fetches. An error status throws Refused; no answer in time throws another error. */
 export async function call(path, options = {}) {
+  const known = refusals; // the token may change before the answer
+  const scope = options.method ? null : scopeOf(path);
+  if (known.has(scope)) throw known.get(scope);
   const headers = { ...options.headers };
   if (token) headers.Authorization = `Bearer ${token}`;
   const signal = options.signal ?? AbortSignal.timeout(PATIENCE_MS);
   const answer = await fetch(path, { cache: 'no-store', ...options, headers, signal });
   if (!answer.ok) {
-    throw new Refused(answer.status, await answer.json().catch(() => ({})));
+    const refusal = new Refused(answer.status, await answer.json().catch(() => ({})));
+    const isLasting = answer.status === 403 || (answer.status === 401 && 'Authorization' in headers);
+    if (scope && isLasting) known.set(scope, refusal);
+    throw refusal;
   }
   return answer;
 }

@@ -1,6 +1,6 @@
 // The console: polls the state of the cluster, faster while it changes, and shows it.
 
-import { call, json, Refused, useToken } from './api.js';
+import { call, isForbidden, json, Refused, useToken } from './api.js';
 import { Append } from './append.js';
 import { Charts } from './charts.js';
 import { Consumers } from './consumers.js';
@@ -16,12 +16,13 @@ import { Tail } from './tail.js';
 
 const QUIET_MS = 1000;
 const MOVING_MS = 250;
+const OFFERED_STREAMS = 20;
 
 const picture = new Picture($('log'));
 const epochs = new Epochs();
 const appended = new Append($('appended'));
 const charts = new Charts($('chart-rate'), $('chart-latency'));
-const tail = new Tail($('entries'), $('entries-box'), $('tail-state'), hear);
+const tail = new Tail($('entries'), $('entries-box'), $('tail-state'), hear, offerOwnStreams);
 new Operate($('operate').querySelectorAll('form'), $('confirm'), $('operated'));
 
 /** The last state that the node has sent; null before the first. */
@@ -45,7 +46,7 @@ async function look() {
 function lost(error) {
   isQuiet = true;
   const isStranger = error instanceof Refused && error.status === 401;
-  $('token-form').hidden = !isStranger;
+  $('token-form').hidden = !isStranger && !isForbidden(error);
   if (!isStranger) drawLost(error, cluster, lastContact);
 }
 
@@ -142,8 +143,17 @@ function pause(now) {
 /** Offers the first streams whose names begin with the typed text. */
 async function suggest({ target }) {
   const typed = target.value;
-  const { streams } = await json(`api/v1/streams?limit=20&prefix=${encodeURIComponent(typed.replace('*', ''))}`).catch(() => ({ streams: [] }));
+  const { streams } = await json(`api/v1/streams?limit=${OFFERED_STREAMS}&prefix=${encodeURIComponent(typed.replace('*', ''))}`).catch(() => ({ streams: [] }));
   if (target.value === typed) offer($('streams'), streams.map(({ name }) => [name, name]));
+}
+
+/** For a token that may not read the whole log. */
+async function offerOwnStreams() {
+  const { streams } = await json(`api/v1/streams?limit=${OFFERED_STREAMS + 1}`).catch(() => ({ streams: [] }));
+  const buttons = streams.slice(0, OFFERED_STREAMS).flatMap(({ name }) => [' ', tail.link(name)]);
+  const more = streams.length > OFFERED_STREAMS ? ' and more: type a name or a prefix above.' : '';
+  $('own-streams').replaceChildren(streams.length > 0 ? 'Your token may read:' : 'The log has no stream that your token may read.', ...buttons, more);
+  $('own-streams').hidden = false;
 }
 
 /** The append as it is typed; without a stream if none is named. */
@@ -173,6 +183,9 @@ $('token-form').addEventListener('submit', (event) => {
   event.preventDefault();
   useToken($('token').value.trim());
   $('token').value = '';
+  $('own-streams').hidden = true;
+  epochs.mayAsk = true;
+  followTheEnd();
   lookIn(0);
 });
 for (const field of [$('stream'), $('append-stream')]) {
@@ -182,7 +195,7 @@ for (const field of [$('stream'), $('append-stream')]) {
 $('stream').addEventListener('change', ({ target }) => target.checkValidity() && choose(target.value));
 $('stream').addEventListener('input', ({ target }) => target.value === '' && choose('')); // Escape is no change
 $('stream-form').addEventListener('submit', (event) => event.preventDefault()); // the change was enough
-$('entries').addEventListener('click', ({ target }) => {
+$('tail').addEventListener('click', ({ target }) => {
   if (!target.matches('.stream')) return;
   choose(target.textContent);
   $('entries-box').focus(); // the button is gone

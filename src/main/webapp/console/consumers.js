@@ -1,6 +1,6 @@
 // The consumers of the Java client, from the newest entries of their streams consumer:NAME.
 
-import { json, Refused } from './api.js';
+import { isForbidden, json, Refused } from './api.js';
 import { element, list, number, say } from './page.js';
 
 const POSITIONS = 'consumer:';
@@ -78,11 +78,14 @@ async function search(consumer) {
   for (let pages = 0; pages < MAX_PAGES && consumer.unread === null; pages++) {
     try {
       const page = await json(`api/v1/${path}from=${consumer.next}&limit=${30 ** pages}`);
+      consumer.isForbidden = false;
       consumer.unread = page.entries.find(({ stream }) => !skips(consumer, stream))?.timestamp ?? null;
       consumer.next = page.next;
       consumer.isSearched = page.next >= page.committed;
       if (consumer.isSearched) return;
     } catch (error) {
+      consumer.isForbidden = isForbidden(error);
+      if (consumer.isForbidden) return;
       if (!(error instanceof Refused) || error.status !== 410) throw error;
       consumer.mayHaveLost = true;
       consumer.next = (await json('api/v1/cluster')).start;
@@ -112,7 +115,9 @@ function fill(place, consumer) {
   place.lastElementChild.className = !stored || mayHaveLost || isBehind ? 'warn' : '';
 }
 
-function backlog({ unread, isSearched, mayHaveLost }) {
+function backlog(consumer) {
+  if (consumer.isForbidden) return 'the token may not read its streams';
+  const { unread, isSearched, mayHaveLost } = consumer;
   const without = isSearched ? 'none' : 'searching …';
   return (unread === null ? without : age(Date.now() - unread)) + (mayHaveLost ? '; may have lost trimmed entries' : '');
 }

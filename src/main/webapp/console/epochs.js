@@ -1,6 +1,6 @@
 // The epochs of the entries: from received entries, and from requests where the picture would show a change.
 
-import { json } from './api.js';
+import { isForbidden, json } from './api.js';
 
 /** The limit of requests for one poll. */
 const MOST = 20;
@@ -9,6 +9,8 @@ export class Epochs {
   constructor() {
     /** The offsets and epochs of some entries, in order. All entries between two of the same epoch have that epoch. */
     this.known = [];
+    /** Cleared once a request is refused: the token may read only some entries. */
+    this.mayAsk = true;
   }
 
   /** Adds an entry, and forgets entries that contradict it: the log was truncated or replaced since. */
@@ -27,10 +29,15 @@ export class Epochs {
   /** Requests entries until every visible change of the epoch is known; the next poll continues. */
   async learn(cluster, scale) {
     this.keep(cluster.start, cluster.end);
-    for (let asked = 0; asked < MOST; asked++) {
+    for (let asked = 0; asked < MOST && this.mayAsk; asked++) {
       const offset = this.missing(cluster, scale);
       if (offset === undefined) return;
-      this.note(offset, (await json(`api/v1/entries/${offset}`)).epoch);
+      try {
+        this.note(offset, (await json(`api/v1/entries/${offset}`)).epoch);
+      } catch (error) {
+        this.mayAsk = !isForbidden(error);
+        throw error;
+      }
     }
   }
 

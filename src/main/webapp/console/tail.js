@@ -1,6 +1,6 @@
 // The list of entries: follows the end, pauses, jumps, and searches loaded entries.
 
-import { follow, json, Refused } from './api.js';
+import { follow, isForbidden, json, Refused } from './api.js';
 import { indented, isJson } from './json.js';
 import { element, number, say, time } from './page.js';
 
@@ -14,12 +14,16 @@ const SHOWN_EVENTS = ['entry', 'cut', 'trimmed'];
 const SHOWN = 500;
 
 export class Tail {
-  /** @param heard receives new entries */
-  constructor(rows, box, state, heard) {
+  /**
+   * @param heard receives new entries
+   * @param limited is called if the token may not read the whole log
+   */
+  constructor(rows, box, state, heard, limited) {
     this.rows = rows;
     this.box = box;
     this.state = state;
     this.heard = heard;
+    this.limited = limited;
     this.level = 'local';
     /** The name of the shown stream, or a prefix with an asterisk; empty for the whole log. */
     this.stream = '';
@@ -90,7 +94,7 @@ export class Tail {
     const { signal } = this.run;
     const at = date.toISOString();
     try {
-      const { next } = await json(`api/v1/entries?since=${at}&until=${at}&limit=1`);
+      const { next } = await json(this.request(0, 1).replace('from=0', `since=${at}&until=${at}`));
       if (!signal.aborted) await this.jump(next);
     } catch (e) {
       this.problem = e instanceof Refused ? e.message : 'No answer';
@@ -159,12 +163,21 @@ export class Tail {
         await follow(this.request(this.next), signal, (events) => this.take(events));
       } catch (e) {
         if (signal.aborted) return;
+        if (isForbidden(e)) return this.giveUp(e);
         this.problem = e instanceof Refused ? e.message : null;
       }
       this.follows = false;
       this.tell();
       await new Promise((done) => setTimeout(done, AGAIN_MS));
     }
+  }
+
+  giveUp(refusal) {
+    this.follows = false;
+    this.wants = false;
+    this.problem = this.stream ? refusal.message : 'The whole log is not shown, because your token lacks the role log-reader';
+    this.tell();
+    if (!this.stream) this.limited();
   }
 
   take(events) {
@@ -198,6 +211,7 @@ export class Tail {
       taken.title = new Date(entry.timestamp).toLocaleString();
       row.append(element('span', 'offset', String(entry.offset)), taken);
       if (entry.stream && entry.stream !== this.stream) row.append(this.link(entry.stream));
+      if (entry.by) row.append(element('bdi', 'by', `by ${entry.by}`));
       row.append(element('span', 'message', entry.message));
       if (entry.length > SHOWN || isJson(entry.message)) row.append(this.rest(entry, row));
     }

@@ -235,13 +235,14 @@ final class AdminCalls {
         int status = response.status();
         String cause =
                 node + " answers with status " + status + (status == 401 ? "; the token is missing or invalid" : "");
+        String hint = status == 401 ? CommandFailure.TOKEN_HINT : "";
         try (JsonReader reader = READERS.createReader(new StringReader(response.body()))) {
             JsonObject body = reader.readObject();
-            return new Answer(node, status, body, body.getString("detail", cause));
+            return new Answer(node, status, body, body.getString("detail", cause) + hint);
         } catch (JsonException e) {
             return status / 100 == 2
                     ? new Answer(node, 0, JsonValue.EMPTY_JSON_OBJECT, node + " is not a node: its answer is not JSON")
-                    : new Answer(node, status, JsonValue.EMPTY_JSON_OBJECT, cause);
+                    : new Answer(node, status, JsonValue.EMPTY_JSON_OBJECT, cause + hint);
         }
     }
 

@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Backups;
 import io.replicatedlog.client.OutcomeUnknownException;
+import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.UnavailableException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
@@ -11,6 +12,9 @@ import java.util.stream.Stream;
 
 /** Ends a command with exit status 1, and its message as the only line. */
 final class CommandFailure extends RuntimeException {
+
+    /** Follows the cause of a refusal with status 401. */
+    static final String TOKEN_HINT = " (see --token-file)";
 
     private static final long serialVersionUID = 1;
 
@@ -26,6 +30,12 @@ final class CommandFailure extends RuntimeException {
     static boolean isUnanswered(Throwable failure) {
         return Stream.of(ConnectException.class, UnavailableException.class, OutcomeUnknownException.class)
                 .anyMatch(type -> hasCause(failure, type));
+    }
+
+    static boolean lacksValidToken(Throwable failure) {
+        return failure != null
+                && (failure instanceof RefusedException refused && refused.status() == 401
+                        || lacksValidToken(failure.getCause()));
     }
 
     static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {

@@ -53,7 +53,9 @@ final class ReadEntries implements Callable<Integer> {
             description = "Wait for new entries, and never end.")
     boolean isFollowing;
 
-    @Option(names = "--json", description = "Write each entry as a JSON object, with its offset, time and stream.")
+    @Option(
+            names = "--json",
+            description = "Write each entry as a JSON object, with its offset, time, stream and writer.")
     boolean isJson;
 
     @Option(names = "--as-json", description = "As --json, but a message that is JSON becomes the member data.")
@@ -199,6 +201,9 @@ final class ReadEntries implements Callable<Integer> {
             }
             if (!entry.stream().isEmpty()) {
                 json.write("stream", entry.stream());
+            }
+            if (!entry.by().isEmpty()) {
+                json.write("by", entry.by());
             }
         });
     }

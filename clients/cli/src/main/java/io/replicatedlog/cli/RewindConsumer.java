@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
@@ -89,12 +90,17 @@ final class RewindConsumer implements Callable<Integer> {
         };
     }
 
-    private static FeedPage ends(LogClient log) {
-        return log.feed().readEnd(Level.LINEARIZABLE).toCompletableFuture().join();
+    /** Every feed knows the ends and the times of the log, and the consumer's own token may read this one. */
+    private Feed positions(LogClient log) {
+        return log.feed("consumer:" + name);
+    }
+
+    private FeedPage ends(LogClient log) {
+        return positions(log).readEnd(Level.LINEARIZABLE).toCompletableFuture().join();
     }
 
     private long firstSince(LogClient log) {
-        long offset = log.feed()
+        long offset = positions(log)
                 .find(since.toInstant(), Level.LINEARIZABLE)
                 .toCompletableFuture()
                 .join()

@@ -162,6 +162,7 @@ record Shell(
                         CommandFailure.isUnanswered(failure) && variable(name).isPresent())
                 .findFirst();
         return CommandFailure.explain(failure)
+                + (CommandFailure.lacksValidToken(failure) ? CommandFailure.TOKEN_HINT : "")
                 + proxy.map(name -> " (" + name
                                 + " is not used; for a proxy, give Java -Dhttp.proxyHost or -Dhttps.proxyHost)")
                         .orElse("");

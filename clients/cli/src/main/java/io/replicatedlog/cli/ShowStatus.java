@@ -62,7 +62,15 @@ final class ShowStatus implements Callable<Integer> {
         if (best.isOfPrimary() || best.body().containsKey("readOnlyReason")) {
             return Optional.of(text(best.body(), "readOnlyReason"));
         }
-        // The node may be of an earlier release. Such a read succeeds only with a primary that a majority follows.
+        AdminCalls.Answer primary =
+                calls.get(best.node(), AdminCalls.CLUSTER + "/primary").join();
+        if (primary.isSuccess()) {
+            return primary.isOfPrimary() ? obstacle(calls, primary) : Optional.of("the primary is changing");
+        }
+        if (primary.isTemporary()) {
+            return Optional.of(primary.cause());
+        }
+        // The node is of an earlier release. Such a read succeeds only with a primary that a majority follows.
         return Optional.of(calls.get(best.node(), CONFIRMED_READ).join())
                 .filter(read -> !read.isSuccess())
                 .map(AdminCalls.Answer::cause);
