@@ -127,3 +127,15 @@ tests:
       - expr: count by (namespace, job) (ALERTS{alertname="ReplicatedLogDiskFull", alertstate="firing"})
         eval_time: 5m
         exp_samples: [{labels: '{namespace="a", job="replicated-log"}', value: 1}]
+
+  - name: one node cannot apply an erasure, and another one always has new ones
+    interval: 1m
+    input_series:
+      - {series: 'replicatedlog_pending_erasures{instance="stuck"}', values: 1x30}
+      - {series: 'replicatedlog_erased_before_offset{instance="stuck"}', values: 17x30}
+      - {series: 'replicatedlog_pending_erasures{instance="busy"}', values: 1x30}
+      - {series: 'replicatedlog_erased_before_offset{instance="busy"}', values: 17+5x30}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogErasureStuck", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{instance="stuck"}', value: 1}]

@@ -154,6 +154,14 @@ groups:
           summary: "Requests keep being refused: {{ $labels.reason }}"
           description: "Renew the client's token, or give it the role. For keys-unavailable, check the issuer's key URL: docs/security.md"
 
+      - alert: ReplicatedLogErasureStuck
+        expr: replicatedlog_pending_erasures > 0 and changes(replicatedlog_erased_before_offset[10m]) == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} still has erased messages in its files"
+          description: "Check that its disk works, and has room for one more file: docs/personal-data.md#when-the-bytes-are-gone"
+
       - alert: ReplicatedLogStreamIndexFailing
         expr: replicatedlog_stream_index_failing == 1
         for: 5m

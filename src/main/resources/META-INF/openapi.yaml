@@ -886,6 +886,44 @@ paths:
         "503": { $ref: "#/components/responses/problem" }
         "507": { $ref: "#/components/responses/problem" }
 
+  /api/v1/erase:
+    post:
+      tags: [Log]
+      operationId: erase
+      summary: Erase streams or one entry
+      description: >-
+        Appends an erasure to the stream log:erasures, and answers once it is committed. Each node then hides the selected
+        messages, and removes them from its files within minutes. Any node accepts this call and forwards it to the primary.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Erase" }
+            examples:
+              a customer:
+                value: { streams: customer-17, reason: request 4711 }
+      responses:
+        "200":
+          description: The erasure is committed
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Erasure" }
+              examples:
+                a customer:
+                  value: { offset: 9200, timestamp: 1767225600000, before: 9200, keptFiles: [] }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "410": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
   /api/v1/backup:
     get:
       tags: [Log]
@@ -1355,11 +1393,57 @@ components:
           type: string
           description: The name in the token of the client that appended the entry; absent if it was not recorded
           examples: [orders]
+        erased:
+          type: boolean
+          description: True if the entry has lost its message, its key and its writer; absent otherwise
+        erasure:
+          type: boolean
+          description: True if the message selects entries to erase; absent otherwise
         acks:
           type: integer
           format: int32
           description: How many nodes hold the entry; only from the primary, for a single entry
           examples: [3]
+
+    Erase:
+      type: object
+      description: Has either streams or offset
+      properties:
+        streams:
+          type: string
+          description: The name of a stream, or a prefix with * behind it
+        until:
+          type: string
+          format: date-time
+          description: With streams, only entries from before this time; not in the future
+        offset:
+          type: integer
+          format: int64
+          description: One committed entry
+        reason:
+          type: string
+          description: Up to 1,000 bytes. It stays in the log, and cannot be erased
+
+    Erasure:
+      type: object
+      required: [offset, timestamp, before, keptFiles]
+      properties:
+        offset:
+          type: integer
+          format: int64
+          description: The offset of the erasure itself
+        timestamp:
+          type: integer
+          format: int64
+          description: The time of the erasure, in milliseconds since 1970-01-01 UTC
+        before:
+          type: integer
+          format: int64
+          description: Only entries below this offset are erased
+        keptFiles:
+          type: array
+          items: { type: string }
+          description: Files of the primary with removed entries, which no erasure changes; /api/v1/cluster names those of each node
 
     Streams:
       type: object
@@ -1404,6 +1488,9 @@ components:
         trimmed:
           type: boolean
           description: True if a read without from lacks the first entries of the stream, or may lack them; absent otherwise
+        erased:
+          type: boolean
+          description: True if erased entries are left out; absent otherwise
 
     Entries:
       type: object
@@ -1432,6 +1519,9 @@ components:
           format: int64
           description: A majority holds everything below this offset, as far as this node knows
           examples: [18]
+        erased:
+          type: boolean
+          description: With a prefix, true if erased entries are left out; absent otherwise
 
     Primary:
       type: object
@@ -1780,6 +1870,18 @@ components:
         full:
           type: boolean
           description: True from the first append that a full disk refuses, until there is room again; absent otherwise
+        pendingErasures:
+          type: integer
+          format: int32
+          description: The number of erasures whose messages may still be in this node's files
+        erasedBefore:
+          type: integer
+          format: int64
+          description: The offset of the first such erasure, or else the end of the log
+        keptFiles:
+          type: array
+          items: { type: string }
+          description: Files with entries that were removed from the log. No erasure changes them; an operator deletes them
 
     Problem:
       type: object
@@ -1813,6 +1915,8 @@ components:
             - urn:replicated-log:problem:further
             - urn:replicated-log:problem:cannot-lead
             - urn:replicated-log:problem:beyond-committed
+            - urn:replicated-log:problem:cannot-erase
+            - urn:replicated-log:problem:nothing-to-erase
             - urn:replicated-log:problem:key-forgotten
             - urn:replicated-log:problem:too-many-streams
             - urn:replicated-log:problem:log-replaced

@@ -12,6 +12,7 @@ import io.replicatedlog.primary.Replication;
 import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.NodeConfig;
@@ -116,6 +117,12 @@ class NodeParts {
     @Singleton
     NamedStreams streams() {
         return node.streams();
+    }
+
+    @Produces
+    @Singleton
+    ShownRecords shown() {
+        return node.shown();
     }
 
     @Produces

@@ -3,6 +3,9 @@ package io.replicatedlog;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.election.MemberReadiness;
+import io.replicatedlog.erasure.Eraser;
+import io.replicatedlog.erasure.ErasureRequests;
+import io.replicatedlog.erasure.Expiry;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.heartbeat.QuorumWatch;
@@ -35,6 +38,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.ReadableEnd;
 import io.replicatedlog.reading.ReplacedLogDetector;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.reading.WholeLog;
 import io.replicatedlog.retention.Retention;
@@ -45,6 +49,7 @@ import io.replicatedlog.runtime.NodeConfig.Failover;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.runtime.WakeableTask;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
@@ -89,7 +94,10 @@ public final class ReplicatedLogNode {
     private final PendingAppends pending;
     private final PrimaryLog primaryLog;
     private final WaitingReaders readers;
+    private final ShownRecords shown;
     private final NamedStreams streams;
+    private final ErasureRequests erasures;
+    private final Eraser eraser;
     private final Heartbeats heartbeats;
     private final NodeIds ids;
     private final Replication replication;
@@ -122,7 +130,7 @@ public final class ReplicatedLogNode {
      *
      * @param logIds draws the id of a log that this node creates
      * @param maxGatherNs how long a call or a force may wait for more entries, in nanoseconds
-     * @param keysMs how often a secondary learns the idempotency keys of new entries, in milliseconds
+     * @param keysMs how often a node looks for the idempotency keys and the erasures among new entries, in milliseconds
      * @param retentionMs how often the log is trimmed to what the configuration keeps, in milliseconds
      */
     public record Runtime(
@@ -149,6 +157,9 @@ public final class ReplicatedLogNode {
         default IndexLimits indexLimits() {
             return IndexLimits.DEFAULT;
         }
+
+        /** Receives the number of bytes after each read for a rewrite; may wait, to limit its rate. */
+        default void rewrote(int bytes) {}
 
         /** The log as the secondary side writes it. */
         default Log received(Log log) {
@@ -235,6 +246,7 @@ public final class ReplicatedLogNode {
         ReadableEnd readable = new ReadableEnd(log, storage.committed());
         readers = new WaitingReaders(
                 bounds.maxReaders(), readable::end, runtime.threads().calls());
+        shown = new ShownRecords(log, readers, storage::storeCommitted);
         streams = newStreams(stores);
 
         replica = newReplica(stores.received(log), identity);
@@ -281,6 +293,9 @@ public final class ReplicatedLogNode {
                 replica::calls);
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
+        erasures = new ErasureRequests(shown, streams, intake);
+        eraser = new Eraser(shown, streams, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
+
         Retention.Limits kept = new Retention.Limits(
                 config.storage().retentionBytes(), config.storage().retentionMs());
         retention = kept.isNone()
@@ -312,8 +327,7 @@ public final class ReplicatedLogNode {
         IdentityStore identity = storage.identity();
         return new NamedStreams(
                 new NamedStreams.Source(
-                        storage.log(),
-                        readers,
+                        shown,
                         () -> identity.load().currentEpoch().map(Epoch::logId),
                         () -> identity.load().recordVersion() > 1),
                 stores.streamIndex(),
@@ -477,6 +491,18 @@ public final class ReplicatedLogNode {
                 .every(runtime.keysMs(), () -> runtime.threads().disk().execute(this::followCommitted));
         retention.ifPresent(trim -> runtime.scheduler()
                 .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
+        repeatOnDisk(runtime.keysMs(), eraser::run);
+        List<Expiry> expiry = config.storage().erase().expire().stream()
+                .map(rule -> new Expiry(rule, storage, primaryLog, erasures, runtime.clock()))
+                .toList();
+        if (!expiry.isEmpty()) {
+            repeatOnDisk(runtime.retentionMs(), () -> expiry.forEach(Expiry::run));
+        }
+    }
+
+    /** Repeats a task that may take longer than its period. Its runs do not overlap. */
+    private void repeatOnDisk(long periodMs, Runnable task) {
+        runtime.scheduler().every(periodMs, new WakeableTask(runtime.threads().disk(), task)::wake);
     }
 
     /**
@@ -513,7 +539,16 @@ public final class ReplicatedLogNode {
 
     /** All entries that a level shows. */
     public EntrySource wholeLog(ReadLevel level) {
-        return new WholeLog(storage.log(), readers, level);
+        return new WholeLog(shown, level);
+    }
+
+    /** The records as clients may see them. */
+    public ShownRecords shown() {
+        return shown;
+    }
+
+    public ErasureRequests erasures() {
+        return erasures;
     }
 
     /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed. */

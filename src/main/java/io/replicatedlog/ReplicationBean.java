@@ -120,6 +120,11 @@ public class ReplicationBean {
             }
 
             @Override
+            public void rewrote(int bytes) {
+                directory.rest(bytes, config.storage().erase().bytesPerSecond());
+            }
+
+            @Override
             public SortedStore streamIndex() {
                 return config.storage()
                         .directory()

@@ -91,6 +91,9 @@ class ArchitectureTest {
                         "tracing"));
         DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "identity", "runtime", "log"));
         DEPENDENCIES.put(
+                "erasure",
+                List.of("retention", "primary", "storage", "identity", "streams", "reading", "runtime", "log"));
+        DEPENDENCIES.put(
                 "election",
                 List.of(
                         "primary",
@@ -106,6 +109,7 @@ class ArchitectureTest {
                 NODE,
                 List.of(
                         "election",
+                        "erasure",
                         "retention",
                         "idempotency",
                         "primary",
@@ -127,6 +131,7 @@ class ArchitectureTest {
                         "access",
                         "http",
                         "backup",
+                        "erasure",
                         "election",
                         "primary",
                         "secondary",

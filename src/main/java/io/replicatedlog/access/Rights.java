@@ -1,5 +1,6 @@
 package io.replicatedlog.access;
 
+import io.replicatedlog.log.StreamName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +53,7 @@ public final class Rights {
             case READER -> readable.add(parts[1]);
             case WRITER -> writable.add(parts[1]);
             case CONSUMER ->
-                StreamSet.OF_CONSUMERS.forEach(start -> {
+                StreamName.OF_CONSUMERS.forEach(start -> {
                     readable.add(start + parts[1]);
                     writable.add(start + parts[1]);
                 });

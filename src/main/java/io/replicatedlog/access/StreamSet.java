@@ -17,9 +17,6 @@ import java.util.stream.Stream;
  */
 final class StreamSet {
 
-    /** The starts of a consumer's streams. */
-    static final List<String> OF_CONSUMERS = List.of("consumer:", "failed:");
-
     private final Set<String> names = new HashSet<>();
 
     /** In each of these sets no prefix starts with another one. So only the floor of a name can be its prefix. */
@@ -55,7 +52,8 @@ final class StreamSet {
 
     /** The start of some names with this prefix that are not in this set; empty if all are. */
     Optional<String> uncovered(String prefix) {
-        return Stream.concat(Stream.of(prefix), OF_CONSUMERS.stream().filter(start -> start.startsWith(prefix)))
+        return Stream.concat(
+                        Stream.of(prefix), StreamName.OF_CONSUMERS.stream().filter(start -> start.startsWith(prefix)))
                 .filter(start -> !hasPrefixOf(start))
                 .findFirst();
     }
@@ -74,8 +72,6 @@ final class StreamSet {
     }
 
     private NavigableSet<String> prefixesFor(String text) {
-        return text.startsWith(OF_CONSUMERS.get(0)) || text.startsWith(OF_CONSUMERS.get(1))
-                ? consumerPrefixes
-                : prefixes;
+        return StreamName.isOfConsumer(text) ? consumerPrefixes : prefixes;
     }
 }

@@ -27,6 +27,8 @@ public enum ProblemType {
     FURTHER(409, "The node's own log goes further"),
     CANNOT_LEAD(409, "The node cannot lead now"),
     BEYOND_COMMITTED(409, "The log is not committed that far"),
+    CANNOT_ERASE(409, "The erasure is not possible"),
+    NOTHING_TO_ERASE(409, "The selection has no message"),
     KEY_FORGOTTEN(409, "The Idempotency-Key may have been forgotten"),
     TOO_MANY_STREAMS(409, "Too many streams"),
     LOG_REPLACED(409, "The log is another one than expected"),

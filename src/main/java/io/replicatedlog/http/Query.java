@@ -1,6 +1,8 @@
 package io.replicatedlog.http;
 
 import io.replicatedlog.reading.ReadLevel;
+import java.time.DateTimeException;
+import java.time.OffsetDateTime;
 import java.util.Locale;
 
 /** Parses query parameters. Stateless. */
@@ -8,6 +10,8 @@ public final class Query {
 
     /** The largest offset, with eighteen digits. */
     public static final long MAX_OFFSET = 999_999_999_999_999_999L;
+
+    private static final long NANOS_PER_MS = 1_000_000;
 
     private Query() {}
 
@@ -48,5 +52,23 @@ public final class Query {
                 throw new BadRequestProblem(
                         ProblemType.BAD_REQUEST, "\"level\" must be \"local\", \"committed\" or \"linearizable\"");
         };
+    }
+
+    /** A time with a zone, rounded up to milliseconds since 1970. */
+    public static long timeMs(String name, String value, long otherwise) {
+        try {
+            // A plus sign that was not encoded arrives as a space.
+            return value == null
+                    ? otherwise
+                    : OffsetDateTime.parse(
+                                    value.replaceFirst("^(.{10}) ", "$1T").replace(' ', '+'))
+                            .plusNanos(NANOS_PER_MS - 1)
+                            .toInstant()
+                            .toEpochMilli();
+        } catch (DateTimeException | ArithmeticException e) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "\"" + name + "\" must be a time with a zone (RFC 3339), such as 2026-12-24T18:00:00Z");
+        }
     }
 }

@@ -29,6 +29,8 @@ import java.util.function.Predicate;
  */
 public final class IdempotencyWindow {
 
+    private static final ByteBuffer NO_DIGEST = ByteBuffer.allocate(0);
+
     private final Limits limits;
 
     /** Ordered by offset. */
@@ -52,6 +54,9 @@ public final class IdempotencyWindow {
     /** The highest timestamp that was read. An entry below it has a timestamp from a clock that was behind. */
     private long latestMs = Long.MIN_VALUE;
 
+    /** True once the key of an erased entry was read. */
+    private boolean hasFingerprints;
+
     /** Increases whenever entries that were read may have been replaced. */
     private long releases;
 
@@ -68,7 +73,7 @@ public final class IdempotencyWindow {
      *
      * @param timestamp of its entries
      * @param atMs the time of the append on the monotonic clock; if that is uncertain, a later time
-     * @param digest of its messages; {@code null} until they are read, empty if some of them were trimmed
+     * @param digest of its messages; {@code null} until they are read, empty if some of them were trimmed or erased
      */
     public record Known(long first, int count, long timestamp, long atMs, ByteBuffer digest) {
         public long last() {
@@ -158,7 +163,11 @@ public final class IdempotencyWindow {
             if (!entry.key().isEmpty() && !entry.isContinued()) {
                 int count = RecordFormat.index(entry.group()) + 1;
                 long atMs = nowMs - Math.max(0, presentMs - latestMs);
-                put(entry.key(), new Known(offset - count + 1, count, entry.timestamp(), atMs, null));
+                boolean isErased = Entry.isFingerprint(entry.key());
+                hasFingerprints |= isErased;
+                put(
+                        entry.key(),
+                        new Known(offset - count + 1, count, entry.timestamp(), atMs, isErased ? NO_DIGEST : null));
             }
         }
         covered = records.end();
@@ -173,11 +182,11 @@ public final class IdempotencyWindow {
     /**
      * Sets the messages of the append under a key.
      *
-     * @param messages empty if some of them were trimmed
+     * @param messages empty if some of them were trimmed or erased
      * @param streams the name of the stream of each message; {@code ""} for none
      */
     synchronized void read(String key, Known one, List<byte[]> messages, List<String> streams) {
-        ByteBuffer digest = messages.isEmpty() ? ByteBuffer.allocate(0) : digest(messages, streams);
+        ByteBuffer digest = messages.isEmpty() ? NO_DIGEST : digest(messages, streams);
         known.replace(key, one, new Known(one.first(), one.count(), one.timestamp(), one.atMs(), digest));
     }
 
@@ -192,14 +201,16 @@ public final class IdempotencyWindow {
      */
     public synchronized Optional<Known> find(KeyedAppend append, long end, long nowMs) {
         forget(end, nowMs);
-        Known earlier = known.get(append.key());
+        String key =
+                hasFingerprints && !known.containsKey(append.key()) ? Entry.fingerprint(append.key()) : append.key();
+        Known earlier = known.get(key);
         if (!isComplete() || earlier != null && earlier.digest() == null) {
             throw new RequestRefusedException(
                     RequestRefusedException.Reason.READ_ONLY,
                     "The new primary is still reading the used Idempotency-Keys; try again in a moment");
         }
         if (earlier != null && isOver(earlier, end, nowMs)) {
-            known.remove(append.key());
+            known.remove(key);
             forgotten(earlier);
             earlier = null;
         }

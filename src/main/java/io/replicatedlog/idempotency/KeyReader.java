@@ -116,7 +116,7 @@ public final class KeyReader {
         });
     }
 
-    /** @return empty if some of them were trimmed */
+    /** @return empty if some of them were trimmed or erased */
     private List<Entry> entries(Known one) {
         List<Entry> entries = new ArrayList<>();
         try {
@@ -128,7 +128,7 @@ public final class KeyReader {
                 }
                 page.forEach(entries::add);
             }
-            return entries;
+            return entries.stream().anyMatch(entry -> entry.kind() == Entry.Kind.ERASED) ? List.of() : entries;
         } catch (TrimmedException e) {
             return List.of();
         }

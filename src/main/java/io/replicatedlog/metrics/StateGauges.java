@@ -111,6 +111,18 @@ public class StateGauges {
         gauge("replicatedlog.log.bytes", "The size of this node's log", log::sizeInBytes);
         gauge("replicatedlog.scrubbed.bytes", "Bytes checked for damage since the start", storage::scrubbed);
         gauge("replicatedlog.repaired.segments", "Damaged segments repaired since the start", storage::repaired);
+        gauge(
+                "replicatedlog.pending.erasures",
+                "Erasures whose messages may still be in this node's files",
+                () -> storage.erasing().pending());
+        gauge(
+                "replicatedlog.erased.before.offset",
+                "The first pending erasure, or else the end of the log",
+                () -> storage.erasing().doneBefore());
+        gauge(
+                "replicatedlog.kept.files",
+                "Files with removed entries that an operator must delete",
+                () -> storage.keptFiles().size());
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);

@@ -1,7 +1,12 @@
 package io.replicatedlog.primary;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,6 +25,7 @@ import java.util.UUID;
  * @param logId the append is refused unless the log has this id; empty for no condition
  * @param trace of the request
  * @param writer the name of the client; empty for none
+ * @param kind of the entries
  */
 public record Append(
         String key,
@@ -30,7 +36,8 @@ public record Append(
         Set<Long> expectedEnds,
         Optional<UUID> logId,
         SpanContext trace,
-        String writer) {
+        String writer,
+        Entry.Kind kind) {
 
     /** The limit of a client's key, in printable ASCII characters. */
     public static final int MAX_KEY_LENGTH = 200;
@@ -51,7 +58,17 @@ public record Append(
             WriteQuorum w,
             Set<Long> expectedEnds,
             SpanContext trace) {
-        this(key, since, messages, AppendStreams.NONE, w, expectedEnds, Optional.empty(), trace, "");
+        this(
+                key,
+                since,
+                messages,
+                AppendStreams.NONE,
+                w,
+                expectedEnds,
+                Optional.empty(),
+                trace,
+                "",
+                Entry.Kind.MESSAGE);
     }
 
     /** A first attempt without a trace. */
@@ -68,5 +85,20 @@ public record Append(
     /** An append without a key or a condition. */
     public static Append of(List<byte[]> messages, WriteQuorum w) {
         return new Append("", messages, w, OptionalLong.empty());
+    }
+
+    /** An erasure in the log with this id. A majority must hold it, which commits it. */
+    public static Append ofErasure(String message, String writer, UUID logId, int members) {
+        return new Append(
+                "",
+                OptionalLong.empty(),
+                List.of(message.getBytes(UTF_8)),
+                new AppendStreams(List.of(Erasure.STREAM), Map.of()),
+                WriteQuorum.majority(members),
+                Set.of(),
+                Optional.of(logId),
+                SpanContext.getInvalid(),
+                writer,
+                Entry.Kind.ERASURE);
     }
 }

@@ -23,4 +23,9 @@ public final class InDoubtException extends ReplicatedLogException {
         return new InDoubtException(
                 "The primary stepped down during the change of the members, which may or may not hold; repeat the request");
     }
+
+    public static InDoubtException ofErasure(long offset) {
+        return new InDoubtException("A majority has not stored the erasure at offset " + offset
+                + " in time; it may still take effect, and can be repeated");
+    }
 }

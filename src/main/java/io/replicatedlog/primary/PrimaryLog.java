@@ -223,7 +223,9 @@ public final class PrimaryLog {
         if (!append.expectedEnds().isEmpty() && !append.expectedEnds().contains(log.end())) {
             throw new EndMovedException(append.expectedEnds(), log.end());
         }
-        tails.check(append.streams(), streams, log.start(), log.end());
+        if (append.kind() == Entry.Kind.MESSAGE) { // the limit of streams must not prevent an erasure
+            tails.check(append.streams(), streams, log.start(), log.end());
+        }
 
         // Append. The entries are not durable yet, unless the log is in memory.
         long timestamp = clock.wallClockMs();
@@ -262,6 +264,12 @@ public final class PrimaryLog {
         if (!append.logId().orElse(logId).equals(logId)) {
             throw new OtherLogException(append.logId().orElseThrow(), logId);
         }
+        if (append.kind() == Entry.Kind.ERASURE && identity.load().recordVersion() < RecordFormat.WITH_WRITERS) {
+            throw new RequestRefusedException(
+                    Reason.CANNOT_ERASE,
+                    "An erasure needs records of version 3, and not every member has agreed to them. Upgrade and start"
+                            + " all nodes, and remove replicatedlog.record-version from their settings");
+        }
         if (!append.writer().isEmpty() && log.end() == 0 && awaitsVersions()) {
             throw new RequestRefusedException(
                     Reason.READ_ONLY, "The new log waits for the first answer of each member; try again in a moment");
@@ -287,14 +295,13 @@ public final class PrimaryLog {
         if (names.isEmpty()) {
             return Collections.nCopies(
                     append.messages().size(),
-                    RecordFormat.label(append.key(), "", RecordFormat.UNKNOWN_PREVIOUS, Entry.Kind.MESSAGE, writer));
+                    RecordFormat.label(append.key(), "", RecordFormat.UNKNOWN_PREVIOUS, append.kind(), writer));
         }
         List<Long> previous = version > 1
                 ? tails.previous(append.streams(), streams, log.start(), log.end())
                 : Collections.nCopies(names.size(), RecordFormat.UNKNOWN_PREVIOUS);
         return IntStream.range(0, names.size())
-                .mapToObj(i ->
-                        RecordFormat.label(append.key(), names.get(i), previous.get(i), Entry.Kind.MESSAGE, writer))
+                .mapToObj(i -> RecordFormat.label(append.key(), names.get(i), previous.get(i), append.kind(), writer))
                 .toList();
     }
 

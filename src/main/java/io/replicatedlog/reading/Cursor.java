@@ -31,6 +31,9 @@ public final class Cursor {
 
         /** The next entries were trimmed: the client continues at {@code start}. */
         void trimmed(long start);
+
+        /** Erased entries from {@code from} on are left out. The entries around them follow. */
+        default void erased(long from) {}
     }
 
     Cursor(LogReads reads, EntrySource source, long from) {
@@ -77,13 +80,16 @@ public final class Cursor {
             events.cut(next);
             return true;
         }
+        if (page.lacksErased()) {
+            events.erased(next);
+        }
         next = page.next();
         skipped.ifPresent(epoch -> sent.add(next - 1, epoch));
         for (Entry entry : entries) {
             sent.add(entry.offset(), entry.epoch());
             events.entry(entry);
         }
-        return !entries.isEmpty();
+        return !entries.isEmpty() || page.lacksErased();
     }
 
     /** Where the client must continue, if this log does not continue what it has received. */

@@ -12,8 +12,14 @@ public interface EntrySource {
      *
      * @param next the offset from which the next page continues; above all entries that were examined
      * @param bytes the total size of the messages in UTF-8
+     * @param lacksErased whether erased entries are left out
      */
-    record Page(List<Entry> entries, long next, long bytes) {}
+    record Page(List<Entry> entries, long next, long bytes, boolean lacksErased) {
+
+        public Page(List<Entry> entries, long next, long bytes) {
+            this(entries, next, bytes, false);
+        }
+    }
 
     /**
      * The entries from an offset on. The page may end before it reaches a limit, unless the source is one stream.

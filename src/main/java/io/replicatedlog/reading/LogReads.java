@@ -44,8 +44,10 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
      *
      * @param isNothing whether the page is empty and has reached the end of the source
      * @param isTrimmed as in {@link Excerpt}
+     * @param end of the source when the page was read. An answer ends there at the latest, or it could have an erasure
+     *     together with a message that the page has not hidden
      */
-    private record Found(Page page, boolean isNothing, boolean isTrimmed) {}
+    private record Found(Page page, boolean isNothing, boolean isTrimmed, long end) {}
 
     /** The wait of one read. It continues after entries that the source omits. */
     private static final class Wait {
@@ -118,7 +120,12 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
             Page page = request.from() == ReadRequest.NEWEST
                     ? source.newest()
                     : source.page(from, most, ReadRequest.PAGE_BYTES);
-            return new Found(page, page.entries().isEmpty() && page.next() >= end, isTrimmed);
+            boolean isEmpty = page.entries().isEmpty();
+            return new Found(
+                    page,
+                    isEmpty && !page.lacksErased() && page.next() >= end,
+                    isTrimmed,
+                    isEmpty ? end : Math.max(end, page.next()));
         } catch (TrimmedException e) {
             if (request.from() != ReadRequest.START || !source.hasGaps()) {
                 throw e;
@@ -129,7 +136,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
 
     private Excerpt excerpt(EntrySource source, ReadRequest request, Found found) {
         Page first = found.page();
-        long end = source.end();
+        long end = found.end();
         boolean isAll = request.from() == ReadRequest.NEWEST || source.hasGaps() && request.isPage();
         long left = isAll ? 0 : request.limit() - first.entries().size();
         long limit = Math.max(request.from(), request.times().until(log, end));

@@ -27,7 +27,7 @@ public record TimeRange(long sinceMs, long untilMs) {
     }
 
     /** The offset at which this range ends; the highest number if it has no end. */
-    long until(Log log, long end) {
+    public long until(Log log, long end) {
         return untilMs == Long.MAX_VALUE ? Long.MAX_VALUE : firstAtOrAfter(log, untilMs, end);
     }
 

@@ -1,19 +1,18 @@
 package io.replicatedlog.reading;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** All entries that a level shows. */
-public record WholeLog(Log log, WaitingReaders readers, ReadLevel level) implements EntrySource {
+/** All entries that a level shows. An erased entry keeps its place. */
+public record WholeLog(ShownRecords shown, ReadLevel level) implements EntrySource {
 
     @Override
     public Page page(long from, int most, long enoughBytes) {
-        LogPages.requireKept(log, from);
-        Records records = LogPages.next(log, from, endAfter(from, most, end()));
+        LogPages.requireKept(shown.log(), from);
+        Records records = shown.page(from, endAfter(from, most, end()), level);
         List<Entry> entries = new ArrayList<>(records.count());
         long bytes = 0;
         for (Entry entry : records) {
@@ -28,12 +27,12 @@ public record WholeLog(Log log, WaitingReaders readers, ReadLevel level) impleme
 
     @Override
     public long first() {
-        return log.start();
+        return shown.log().start();
     }
 
     @Override
     public long end() {
-        return readers.end(level);
+        return shown.readers().end(level);
     }
 
     @Override
@@ -43,7 +42,7 @@ public record WholeLog(Log log, WaitingReaders readers, ReadLevel level) impleme
 
     @Override
     public CompletableFuture<Void> await(long from) {
-        return readers.await(level, from);
+        return shown.readers().await(level, from);
     }
 
     @Override

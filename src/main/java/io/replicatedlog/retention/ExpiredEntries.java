@@ -1,7 +1,6 @@
 package io.replicatedlog.retention;
 
 import static java.util.logging.Level.WARNING;
-import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
@@ -10,13 +9,7 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.storage.Note;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.List;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.logging.Logger;
-import java.util.stream.Stream;
 
 /**
  * Finds the entries that have exceeded their retention time. An entry has expired once this node has known it to be
@@ -38,11 +31,6 @@ final class ExpiredEntries {
     /** The limit of one run, so that the first trim of a long log does not block other work for long. */
     private static final int MAX_PAGES = 1_000;
 
-    /** The resolution of the measured time: this fraction of the retention time. */
-    private static final int PARTS = 1_000;
-
-    private static final long MIN_NOTE_PERIOD_MS = 60_000;
-
     /**
      * The smallest tolerated difference between clocks, in milliseconds; a tenth of the retention time if that is more.
      */
@@ -56,33 +44,14 @@ final class ExpiredEntries {
     private final long keptMs;
     private final long toleranceMs;
 
-    /** Stores the log id, then each observation with its age. A restart loses at most the time since the last write. */
-    private final Note note;
-
+    private final MeasuredAge age;
     private final Clock clock;
-
-    /** The id of the observed log. */
-    private Optional<UUID> logId = Optional.empty();
-
-    private long notedMs;
-
-    /** The observations within the retention time, the oldest first. */
-    private final Deque<Observation> observations = new ArrayDeque<>();
-
-    /** The newest observation that exceeds the retention time: everything below its offset has expired. */
-    private Observation expired = Observation.NONE;
 
     /** {@code null} until this node has been the primary. */
     private Reference reference;
 
     /** True if the warning about doubtful timestamps was logged. */
     private boolean isReported;
-
-    /** The committed offset as first seen at this time on the monotonic clock. */
-    private record Observation(long atMs, long committed) {
-
-        static final Observation NONE = new Observation(0, 0);
-    }
 
     /**
      * The reference for this node's wall clock.
@@ -98,53 +67,13 @@ final class ExpiredEntries {
         this.primary = primary;
         this.keptMs = keptMs;
         this.toleranceMs = Math.max(MIN_TOLERANCE_MS, keptMs / 10);
-        this.note = note;
+        this.age = new MeasuredAge(log, primary, keptMs, note, clock);
         this.clock = clock;
-        this.notedMs = clock.nowMs();
     }
 
-    /** Records the committed offset. Call it regularly, on primaries and secondaries. */
+    /** Call it regularly, on primaries and secondaries. */
     void observe() {
-        long nowMs = clock.nowMs();
-        if (!logId.equals(primary.logId())) {
-            logId = primary.logId();
-            remember(nowMs);
-        }
-        long committed = Math.min(log.end(), primary.committed());
-        Observation last = observations.isEmpty() ? expired : observations.getLast();
-        if (committed > last.committed() && (last == Observation.NONE || nowMs - last.atMs() >= keptMs / PARTS)) {
-            observations.add(new Observation(nowMs, committed));
-        }
-        while (!observations.isEmpty() && nowMs - observations.element().atMs() > keptMs) {
-            expired = observations.remove();
-        }
-        if (nowMs - notedMs >= Math.max(MIN_NOTE_PERIOD_MS, keptMs / PARTS)) {
-            notedMs = nowMs;
-            writeDown(nowMs);
-        }
-    }
-
-    /** Loads the observations that an earlier process has stored for this log. */
-    private void remember(long nowMs) {
-        observations.clear();
-        expired = Observation.NONE;
-        List<String> lines = note.load().map(text -> text.lines().toList()).orElse(List.of());
-        if (logId.isPresent()
-                && !lines.isEmpty()
-                && lines.get(0).equals(logId.get().toString())) {
-            for (String line : lines.subList(1, lines.size())) {
-                String[] parts = line.split(" ");
-                observations.add(new Observation(nowMs - Long.parseLong(parts[0]), Long.parseLong(parts[1])));
-            }
-        }
-    }
-
-    private void writeDown(long nowMs) {
-        logId.ifPresent(id -> note.store(id + "\n"
-                + Stream.concat(Stream.of(expired), observations.stream())
-                        .filter(one -> one != Observation.NONE)
-                        .map(one -> nowMs - one.atMs() + " " + one.committed() + "\n")
-                        .collect(joining())));
+        age.observe();
     }
 
     /** The offset below which every entry has expired. Call it on the primary, after {@link #observe}. */
@@ -154,13 +83,13 @@ final class ExpiredEntries {
         if (start >= committed) {
             return start;
         }
-        long measured = Math.min(committed, Math.max(start, expired.committed()));
+        long measured = Math.min(committed, Math.max(start, age.expiredBefore()));
         long wallClockMs = clock.wallClockMs();
         long expiryMs = wallClockMs - keptMs;
         long oldest = timestamp(start);
         boolean isDoubtful =
                 wallClockMs - countedMs(epoch, wallClockMs) > toleranceMs || oldest < expiryMs - toleranceMs;
-        long knownMs = clock.nowMs() - firstSeenMs(start + 1);
+        long knownMs = clock.nowMs() - age.firstSeenMs(start + 1);
         boolean cameExpired = oldest < expiryMs - knownMs - TRIM_LAG_MS;
         boolean isHeldBack = measured > start; // by a backup, and not by a timestamp
         if ((isDoubtful || cameExpired && !isHeldBack) && !isReported) {
@@ -178,19 +107,10 @@ final class ExpiredEntries {
         if (reference == null || !reference.epoch().equals(epoch)) {
             long first = log.stepBack(log.end(), epoch.number() - 1);
             reference = first > log.start()
-                    ? new Reference(epoch, timestamp(first - 1), firstSeenMs(first))
+                    ? new Reference(epoch, timestamp(first - 1), age.firstSeenMs(first))
                     : new Reference(epoch, wallClockMs, clock.nowMs());
         }
         return reference.timestamp() + clock.nowMs() - reference.atMs();
-    }
-
-    /** The time at which everything below this offset was first seen to be committed. */
-    private long firstSeenMs(long end) {
-        return Stream.concat(Stream.of(expired), observations.stream())
-                .filter(one -> one.committed() >= end)
-                .findFirst()
-                .map(Observation::atMs)
-                .orElseGet(clock::nowMs);
     }
 
     private void report(long oldest, long wallClockMs) {

@@ -313,7 +313,13 @@ public final class NodeConfigReader {
                 retention("replicatedlog.retention-ms", 1_000),
                 new StorageConfig.Scrub(
                         number("replicatedlog.scrub-period-ms", DAY_MS, 0, 365 * DAY_MS),
-                        number("replicatedlog.scrub-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB)));
+                        number("replicatedlog.scrub-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB)),
+                new StorageConfig.Erase(
+                        number("replicatedlog.erase-period-ms", 300_000L, 100, DAY_MS),
+                        number("replicatedlog.erase-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB),
+                        StorageConfig.Expire.parse(
+                                "replicatedlog.expire",
+                                value("replicatedlog.expire").orElse(""))));
     }
 
     private OptionalLong retention(String property, long min) {

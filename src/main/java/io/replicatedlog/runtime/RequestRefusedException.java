@@ -28,7 +28,11 @@ public final class RequestRefusedException extends ReplicatedLogException {
         /** The operation is allowed only for committed entries. */
         NOT_COMMITTED,
         /** The members cannot be changed now. */
-        MEMBERS_UNCHANGED
+        MEMBERS_UNCHANGED,
+        /** The members or the entry do not allow an erasure. */
+        CANNOT_ERASE,
+        /** The selection of an erasure has no message. */
+        NOTHING_TO_ERASE
     }
 
     private final Reason reason;

@@ -36,10 +36,7 @@ public final class DataDirectory implements AutoCloseable {
     private static final long WATCH_PERIOD_MS = 1_000;
     private static final long SCRUB_AGAIN_MS = 60_000;
 
-    private static final long ERASE_PERIOD_MS = 10_000;
-
-    /** The average rate of the copies that erase trimmed entries. Retention would otherwise cause a copy in each period. */
-    private static final long ERASE_BYTES_PER_MS = 64;
+    private static final long KEPT_FILES_PERIOD_MS = 5_000;
 
     private final NodeConfig config;
     private final NodeThreads threads;
@@ -78,14 +75,15 @@ public final class DataDirectory implements AutoCloseable {
             threads.every(WATCH_PERIOD_MS, storage::watch);
             threads.every(WATCH_PERIOD_MS, storage::check);
             threads.execute(this::scrub);
-            threads.after(ERASE_PERIOD_MS, this::erase);
+            threads.execute(storage::findKeptFiles);
+            threads.every(KEPT_FILES_PERIOD_MS, storage::findKeptFiles);
         });
     }
 
     /** Reads all stored entries to find damage, and schedules the next run. */
     private void scrub() {
         try {
-            storage.verify(this::rest);
+            storage.verify(bytes -> rest(bytes, config.storage().scrub().bytesPerSecond()));
         } finally {
             // A run ends at the first damage. The next one checks the rest after the repair.
             long periodMs = storage.failure().isPresent()
@@ -97,19 +95,10 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private void erase() {
-        long copied = 0;
+    /** Limits the speed of a task that has just read these bytes. Returns at once when the node stops. */
+    public void rest(int bytesRead, long bytesPerSecond) {
         try {
-            copied = storage.erase();
-        } finally {
-            threads.after(ERASE_PERIOD_MS + copied / ERASE_BYTES_PER_MS, this::erase);
-        }
-    }
-
-    /** Limits the speed of scrubbing to the configured rate. */
-    private void rest(int bytesRead) {
-        try {
-            stopped.await(1_000L * bytesRead / config.storage().scrub().bytesPerSecond(), MILLISECONDS);
+            stopped.await(1_000L * bytesRead / bytesPerSecond, MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // the node is stopping
         }

@@ -18,6 +18,7 @@ import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,6 +27,7 @@ import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 
 /**
  * The log and the identity of this node, in memory or in files. Files are monitored: a failure or an unresponsive disk
@@ -37,6 +39,8 @@ import java.util.logging.Logger;
 public final class Storage implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger(Storage.class.getName());
+
+    private static final Pattern KEPT = Pattern.compile("(cut|damaged|other)-.*");
 
     private final Log log;
     private final IdentityStore identity;
@@ -60,6 +64,7 @@ public final class Storage implements AutoCloseable {
     private String unrepaired = "";
 
     private volatile boolean isClosing;
+    private volatile List<String> keptFiles = List.of();
 
     private final AtomicLong repaired = new AtomicLong();
     private final AtomicLong scrubbed = new AtomicLong();
@@ -258,11 +263,49 @@ public final class Storage implements AutoCloseable {
         });
     }
 
-    /** As {@link SegmentedLog#erase}; 0 for a log in memory. */
-    public long erase() {
-        return files.filter(opened -> !isClosing)
-                .map(opened -> opened.log().erase())
-                .orElse(0L);
+    /** Looks for the files of {@link #keptFiles}. Call it regularly; it may wait for the disk. */
+    public void findKeptFiles() {
+        try {
+            if (files.isPresent()) {
+                keptFiles = files.get().disk().list().stream()
+                        .filter(KEPT.asMatchPredicate())
+                        .sorted()
+                        .toList();
+            }
+        } catch (IOException e) {
+            LOG.log(FINE, "Cannot list the data directory", e);
+        }
+    }
+
+    /** The files with entries that were removed from the log and kept for an operator. No erasure changes them. */
+    public List<String> keptFiles() {
+        return keptFiles;
+    }
+
+    /**
+     * The progress of erasures in this storage.
+     *
+     * @param pending the number of erasures in the log whose messages may still be stored
+     * @param doneBefore the first such erasure, or else the end of the log
+     */
+    public record Erasing(int pending, long doneBefore) {}
+
+    /** Does not wait for the disk. */
+    public Erasing erasing() {
+        long end = log.end();
+        long[] pending = log.erasures(log.erasedUntil(), end);
+        return new Erasing(pending.length, pending.length == 0 ? end : pending[0]);
+    }
+
+    /** Stores the committed offset now, if the disk allows that. */
+    public void storeCommitted() {
+        try {
+            long incarnation = log.incarnation();
+            long known = CommittedOffset.within(log, log.durable(), committed.get());
+            identity.update(before -> log.incarnation() == incarnation ? before.committed(known) : before);
+        } catch (StorageException e) {
+            LOG.log(FINE, "Cannot store the committed offset", e);
+        }
     }
 
     /** The number of segments that were repaired since the start. */

@@ -7,18 +7,19 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The committed entries that carry one name.
+ * The committed entries that carry one name, without the erased ones.
  *
  * @param extendIndex extends the index on another thread. A commit runs it through {@link WaitingReaders#moved}; the index
  *     then calls {@link WaitingReaders#reached} for each stream with a new entry
  */
-record NamedStream(String name, Log log, StreamIndex index, WaitingReaders readers, Runnable extendIndex)
+record NamedStream(String name, Log log, ShownRecords shown, StreamIndex index, Runnable extendIndex)
         implements EntrySource {
 
     @Override
@@ -26,24 +27,41 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
         long end = index.catchUp();
         long start = log.start();
         requireKept(from);
-        long[] offsets = between(Math.max(from, start), end, most);
-        if (log.start() > start) {
-            requireKept(from); // entries that were trimmed meanwhile may be missing
-        }
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
-        for (long offset : offsets) {
-            Records one = log.read(offset, 1, 1);
-            if (one.isEmpty()) {
-                return new Page(entries, offset, bytes); // the log was replaced
+        boolean lacksErased = false;
+        long next = Math.max(from, start);
+        long[] offsets;
+        do {
+            offsets = between(next, end, most - entries.size());
+            if (log.start() > start) {
+                requireKept(from); // entries that were trimmed meanwhile may be missing
             }
-            entries.add(one.entryAt(offset));
-            bytes += one.messageSizeAt(offset);
-            if (bytes >= enoughBytes || entries.size() == most) {
-                return new Page(entries, offset + 1, bytes);
+            for (int i = 0; i < offsets.length && offsets[i] >= next; i++) {
+                long offset = offsets[i];
+                Records one = shown.one(offset, ReadLevel.COMMITTED);
+                if (one.isEmpty()) {
+                    return new Page(entries, offset, bytes, lacksErased); // the log was replaced
+                }
+                next = offset + 1;
+                if (one.kindAt(offset) == Entry.Kind.ERASED) {
+                    next = lacksErased ? next : Math.max(next, erasedBefore(end));
+                    lacksErased = true;
+                    continue;
+                }
+                entries.add(one.entryAt(offset));
+                bytes += one.messageSizeAt(offset);
+                if (bytes >= enoughBytes || entries.size() == most) {
+                    return new Page(entries, next, bytes, lacksErased);
+                }
             }
-        }
-        return new Page(entries, Math.max(from, end), bytes);
+        } while (lacksErased && offsets.length > 0);
+        return new Page(entries, Math.max(from, end), bytes, lacksErased);
+    }
+
+    /** The end of this stream's erased beginning, which a read jumps over. */
+    private long erasedBefore(long end) {
+        return index.ask(end, runs -> runs.erasedBefore(name));
     }
 
     private long[] between(long from, long until, int most) {
@@ -77,7 +95,10 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
             return new Page(List.of(), end, 0);
         }
         try {
-            Records one = log.read(last, 1, 1);
+            Records one = shown.one(last, ReadLevel.COMMITTED);
+            if (!one.isEmpty() && one.kindAt(last) == Entry.Kind.ERASED) {
+                return new Page(List.of(), Math.max(end, last + 1), 0, true);
+            }
             List<Entry> entries =
                     one.isEmpty() ? List.of() : List.of(one.iterator().next());
             long bytes = one.isEmpty() ? 0 : one.messageSizeAt(last);
@@ -89,7 +110,7 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
 
     @Override
     public long end() {
-        return readers.end(ReadLevel.COMMITTED);
+        return shown.readers().end(ReadLevel.COMMITTED);
     }
 
     @Override
@@ -115,7 +136,7 @@ record NamedStream(String name, Log log, StreamIndex index, WaitingReaders reade
 
     @Override
     public CompletableFuture<Void> await(long from) {
-        CompletableFuture<Void> future = readers.await(name, from, extendIndex);
+        CompletableFuture<Void> future = shown.readers().await(name, from, extendIndex);
         if (index.announced() > from) { // an entry may have arrived before this reader was registered
             future.complete(null);
         } else {

@@ -7,6 +7,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.Progress;
@@ -67,27 +68,26 @@ public final class NamedStreams {
     /**
      * The log whose streams these are.
      *
-     * @param readers where readers of streams wait; knows the end of the committed entries
+     * @param shown has the log, and the place where readers wait
      * @param logId empty while it is unknown
      * @param recordsNamePrevious whether new records name the previous entry of their stream. Until then the index is not
      *     swept: only it can tell that a stream is new
      */
-    public record Source(
-            Log log, WaitingReaders readers, Supplier<Optional<UUID>> logId, BooleanSupplier recordsNamePrevious) {
+    public record Source(ShownRecords shown, Supplier<Optional<UUID>> logId, BooleanSupplier recordsNamePrevious) {
 
         long committedEnd() {
-            return readers.end(ReadLevel.COMMITTED);
+            return shown.readers().end(ReadLevel.COMMITTED);
         }
     }
 
     /** @param executor may wait for the disk */
     public NamedStreams(Source source, SortedStore store, IndexLimits limits, Clock clock, Executor executor) {
         this.source = source;
-        this.log = source.log();
+        this.log = source.shown().log();
         this.store = store;
         this.clock = clock;
         this.warnings = new RetryPause(clock, 0, MAX_WARNING_PAUSE_MS);
-        WaitingReaders readers = source.readers();
+        WaitingReaders readers = source.shown().readers();
         this.index = new StreamIndex(
                 log,
                 source::committedEnd,
@@ -163,18 +163,23 @@ public final class NamedStreams {
 
     /** One stream, to read or follow it. An unknown stream is empty. */
     public EntrySource named(String name) {
-        return new NamedStream(name, log, index, source.readers(), extendIndex);
+        return new NamedStream(name, log, source.shown(), index, extendIndex);
     }
 
     /** All streams whose names start with a prefix, to read or follow them. */
     public EntrySource withPrefix(String prefix) {
-        return new StreamsWithPrefix(prefix, log, source.readers());
+        return new StreamsWithPrefix(prefix, source.shown());
     }
 
     /** Lists streams with entries, in the order of their names, after the name {@code after}. */
     public List<StreamSummary> list(String prefix, String after, int most) {
         long end = index.catchUp();
         return index.ask(end, runs -> runs.list(prefix, after, most, log.start(), end));
+    }
+
+    /** Returns whether a stream has a committed entry in {@code [from, until)}, erased or not. */
+    public boolean hasEntries(String name, long from, long until) {
+        return index.ask(index.catchUp(), runs -> runs.between(name, from, until, 1)).length > 0;
     }
 
     /** Closes the store. The next start reads the entries that were not saved from the log. */

@@ -3,7 +3,10 @@ package io.replicatedlog.streams;
 import static io.replicatedlog.log.RecordFormat.NO_PREVIOUS;
 import static io.replicatedlog.log.RecordFormat.UNKNOWN_PREVIOUS;
 
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StreamName;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -11,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /**
  * The offsets of each stream as keys and values of a store. A short stream has one value, which one look-up finds:
  *
  * <pre>
+ * "e" selection          the offset before which erasures select this name or prefix
  * "h" name               the head: the newest {@link OffsetRun} of the stream
  * "r" name " " last      an older run, by its last offset in 16 hexadecimal digits
  * "s"                    the {@link IndexState}
@@ -29,6 +34,7 @@ record StreamRuns(BufferedStore store, int runOffsets) {
     static final String HEADS = "h";
     static final String STATE = "s";
 
+    private static final String ERASED = "e";
     private static final String OLDER = "r";
 
     /** Sorts after every character of a name. */
@@ -44,11 +50,17 @@ record StreamRuns(BufferedStore store, int runOffsets) {
     IndexState add(Records page, IndexState state) {
         Map<String, OffsetRun> heads = new HashMap<>();
         Map<String, byte[]> values = new HashMap<>();
+        Map<String, Long> erased = new HashMap<>();
         int created = 0;
         for (long offset = page.first(); offset < page.end(); offset++) {
             String name = page.streamAt(offset);
             if (name == null) {
                 continue;
+            }
+            if (Erasure.STREAM.equals(name)) {
+                Erasure.of(page.entryAt(offset))
+                        .filter(erasure -> !erasure.isOfOneEntry())
+                        .ifPresent(erasure -> erased.merge(erasure.streams(), erasure.before(), Math::max));
             }
             long previous = page.previousAt(offset);
             OffsetRun head = heads.containsKey(name) ? heads.get(name) : head(name);
@@ -65,8 +77,30 @@ record StreamRuns(BufferedStore store, int runOffsets) {
             heads.put(name, head);
         }
         heads.forEach((name, head) -> values.put(HEADS + name, head.encode()));
+        erased.forEach((streams, before) -> values.put(
+                ERASED + streams,
+                ByteBuffer.allocate(Long.BYTES)
+                        .putLong(Math.max(before, erasedBy(streams)))
+                        .array()));
         store.put(values);
         return state.extended(page.end(), page.epochAt(page.end() - 1), created);
+    }
+
+    /** All entries of a stream below this offset are erased. */
+    long erasedBefore(String name) {
+        if (Erasure.STREAM.equals(name)) {
+            return 0; // erasures cannot be erased
+        }
+        return IntStream.rangeClosed(1, name.length())
+                .mapToObj(length -> name.substring(0, length))
+                .filter(prefix -> StreamName.isCovered(name, prefix))
+                .mapToLong(prefix -> erasedBy(prefix + '*'))
+                .reduce(erasedBy(name), Math::max);
+    }
+
+    private long erasedBy(String selection) {
+        byte[] value = store.get(ERASED + selection);
+        return value == null ? 0 : ByteBuffer.wrap(value).getLong();
     }
 
     /** The last entry of a stream; -1 if the stream is unknown. */

@@ -1,57 +1,60 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
-import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.reading.ShownRecords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The committed entries of all streams whose names start with a prefix. Filters the log, and so needs no index. */
-record StreamsWithPrefix(String prefix, Log log, WaitingReaders readers) implements EntrySource {
+record StreamsWithPrefix(String prefix, ShownRecords shown) implements EntrySource {
 
     /** A page ends after this many bytes of records were examined, also if it is empty. */
     static final long MAX_EXAMINED_BYTES = 32L << 20;
 
     @Override
     public Page page(long from, int most, long enoughBytes) {
-        LogPages.requireKept(log, from);
+        LogPages.requireKept(shown.log(), from);
         long end = end();
         List<Entry> entries = new ArrayList<>();
         long bytes = 0;
         long next = from;
+        boolean lacksErased = false;
         for (long examined = 0; examined < MAX_EXAMINED_BYTES; ) {
-            Records records = LogPages.next(log, next, end);
+            Records records = shown.page(next, end, ReadLevel.COMMITTED);
             if (records.isEmpty()) {
                 break;
             }
             for (; next < records.end(); next++) {
                 String name = records.streamAt(next);
-                if (name != null && name.startsWith(prefix)) {
+                boolean isOurs = name != null && name.startsWith(prefix);
+                if (isOurs && records.kindAt(next) == Entry.Kind.ERASED) {
+                    lacksErased = true;
+                } else if (isOurs) {
                     entries.add(records.entryAt(next));
                     bytes += records.messageSizeAt(next);
                     if (entries.size() >= most || bytes >= enoughBytes) {
-                        return new Page(entries, next + 1, bytes);
+                        return new Page(entries, next + 1, bytes, lacksErased);
                     }
                 }
             }
             examined += records.sizeInBytes();
         }
-        return new Page(entries, next, bytes);
+        return new Page(entries, next, bytes, lacksErased);
     }
 
     @Override
     public long first() {
-        return log.start();
+        return shown.log().start();
     }
 
     @Override
     public long end() {
-        return readers.end(ReadLevel.COMMITTED);
+        return shown.readers().end(ReadLevel.COMMITTED);
     }
 
     @Override
@@ -72,7 +75,7 @@ record StreamsWithPrefix(String prefix, Log log, WaitingReaders readers) impleme
     /** Any committed entry ends the wait. */
     @Override
     public CompletableFuture<Void> await(long from) {
-        return readers.await(ReadLevel.COMMITTED, from);
+        return shown.readers().await(ReadLevel.COMMITTED, from);
     }
 
     @Override

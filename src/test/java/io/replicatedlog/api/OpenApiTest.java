@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.api.Operations.Operation;
 import io.replicatedlog.api.admin.ClusterDocuments;
+import io.replicatedlog.api.admin.EraseResource;
 import io.replicatedlog.api.admin.MemberNodes;
 import io.replicatedlog.api.append.AppendAnswer;
 import io.replicatedlog.api.ingest.IngestRefusals;
@@ -68,6 +69,7 @@ class OpenApiTest {
     private static final Map<String, Class<? extends Record>> DOCUMENTS = Map.ofEntries(
             entry("AppendAnswer", AppendAnswer.class),
             entry("Entry", EntriesResource.EntryDocument.class),
+            entry("Erasure", EraseResource.ErasureDocument.class),
             entry("Primary", ClusterDocuments.PrimaryDocument.class),
             entry("Secondary", ClusterDocuments.SecondaryDocument.class),
             entry("LeadershipChange", ClusterDocuments.ChangeDocument.class),

@@ -17,6 +17,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.segments.SegmentedLog;
+import io.replicatedlog.reading.SampleShown;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -232,7 +233,7 @@ class BackupTest {
     @Test
     void shouldWriteNoEndIfTheLogIsReplaced() {
         append(3, "a", "b");
-        BackupStream stream = new BackupStream(log, identity, LOG, 0, 2);
+        BackupStream stream = new BackupStream(SampleShown.of(log), identity, LOG, 0, 2);
         follow(new UUID(2, 2));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
 
@@ -273,7 +274,7 @@ class BackupTest {
             append(3, "x".repeat(100_000));
         }
         List<Integer> writes = new ArrayList<>();
-        new BackupStream(log, identity, LOG, 0, 40).write(new OutputStream() {
+        new BackupStream(SampleShown.of(log), identity, LOG, 0, 40).write(new OutputStream() {
             @Override
             public void write(int one) {
                 writes.add(1);
@@ -332,7 +333,7 @@ class BackupTest {
     private byte[] part(long from, long end) throws IOException {
         UUID id = identity.load().currentEpoch().orElseThrow().logId();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new BackupStream(log, identity, id, from, end).write(out);
+        new BackupStream(SampleShown.of(log), identity, id, from, end).write(out);
         return out.toByteArray();
     }
 

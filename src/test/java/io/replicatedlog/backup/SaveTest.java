@@ -13,6 +13,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
+import io.replicatedlog.reading.SampleShown;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -323,7 +324,7 @@ class SaveTest {
         }
         ByteArrayOutputStream part = new ByteArrayOutputStream();
         UUID id = identity.load().currentEpoch().orElseThrow().logId();
-        new BackupStream(log, identity, id, from, log.end()).write(part);
+        new BackupStream(SampleShown.of(log), identity, id, from, log.end()).write(part);
         exchange.sendResponseHeaders(200, 0);
         if (part.size() <= maxBytes) {
             exchange.getResponseBody().write(part.toByteArray());

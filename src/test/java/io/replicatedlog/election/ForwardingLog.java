@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.log.ErasePlan;
 import io.replicatedlog.log.Holds;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
@@ -93,5 +94,20 @@ class ForwardingLog implements Log {
     @Override
     public void resetTo(long start, long epoch, long committed) {
         log.resetTo(start, epoch, committed);
+    }
+
+    @Override
+    public long[] erasures(long from, long until) {
+        return log.erasures(from, until);
+    }
+
+    @Override
+    public long erasedUntil() {
+        return log.erasedUntil();
+    }
+
+    @Override
+    public ErasePlan.Result erase(ErasePlan plan) {
+        return log.erase(plan);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.protocol.Acknowledgement;
@@ -76,7 +77,8 @@ class PrimaryLogWritersTest {
                 Set.of(),
                 Optional.empty(),
                 SpanContext.getInvalid(),
-                "orders"));
+                "orders",
+                Entry.Kind.MESSAGE));
         long last = node.log.end() - 1;
         return node.log.read(last, 1, 1).entryAt(last).writer();
     }

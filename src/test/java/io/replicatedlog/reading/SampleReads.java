@@ -36,7 +36,7 @@ public final class SampleReads {
         this.log = log;
         readers = new WaitingReaders(MAX_READERS, new ReadableEnd(log, committed)::end, Runnable::run);
         streams = SampleStreams.of(log, readers);
-        wholeLog = new WholeLog(log, readers, ReadLevel.LOCAL);
+        wholeLog = new WholeLog(new ShownRecords(log, readers, () -> {}), ReadLevel.LOCAL);
         reads = new LogReads(
                 log,
                 committed,

@@ -33,6 +33,7 @@ class WrongConfigurationTest {
             replicatedlog.subject-roles       | a a=admin =log-admin       | SUBJECT=ROLE
             replicatedlog.subject-roles       | a=log-consumer a=log-reader:*x | SUBJECT=ROLE
             replicatedlog.revoked-file        | revoked.txt                | CLIENT_AUTHENTICATION=jwt
+            replicatedlog.expire              | *=1d mail-* a=0d a=1w a=90 | PREFIX*=AGE
             replicatedlog.storage             | disk MEMORY                | file or memory
             replicatedlog.ingest-invalid      | KEEP true                  | refuse or keep
             replicatedlog.testing-api.enabled | yes TRUE 1                 | true or false

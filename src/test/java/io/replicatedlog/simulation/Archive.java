@@ -1,8 +1,14 @@
 package io.replicatedlog.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Log;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** The messages of all committed entries, also of those that the nodes have trimmed, and the time of each append. */
 final class Archive {
@@ -15,6 +21,9 @@ final class Archive {
     /** The highest start of all logs when each entry was first seen to be committed. */
     private final List<Long> startAtCommit = new ArrayList<>();
 
+    /** The committed erasures, by their offsets. */
+    private final NavigableMap<Long, Erasure> erasures = new TreeMap<>();
+
     private long highestStart;
 
     /** Copies new entries of a log. Called after each step, before the next step can trim them. */
@@ -26,7 +35,8 @@ final class Archive {
         int count = (int) Math.min(committed, log.end()) - messages.size();
         if (count > 0) {
             log.read(messages.size(), count, Integer.MAX_VALUE).forEach(entry -> {
-                messages.add(entry.message());
+                Erasure.of(entry).ifPresent(erasure -> erasures.put(entry.offset(), erasure));
+                messages.add(Attempt.messageOf(entry));
                 startAtCommit.add(highestStart);
             });
         }
@@ -55,5 +65,23 @@ final class Archive {
     /** The committed messages from an offset on. */
     List<String> from(long start) {
         return messages.subList((int) start, messages.size());
+    }
+
+    /** Returns whether a committed erasure below an offset selects this entry. */
+    boolean isErased(Entry entry, long until) {
+        return entry.kind() != Entry.Kind.ERASURE
+                && erasures.headMap(until).values().stream()
+                        .anyMatch(erasure -> erasure.selects(entry.offset(), entry.stream()));
+    }
+
+    /** The message that a client has appended. An erased entry must be one that a committed erasure selects. */
+    String messageOf(Entry entry) {
+        if (entry.kind() != Entry.Kind.ERASED) {
+            return Attempt.messageOf(entry);
+        }
+        assertThat(isErased(entry, Long.MAX_VALUE))
+                .as("a committed erasure selects %s", entry)
+                .isTrue();
+        return messages.get((int) entry.offset());
     }
 }

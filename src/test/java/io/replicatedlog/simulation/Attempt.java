@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.checker.History;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
@@ -22,6 +24,9 @@ import java.util.function.IntConsumer;
 /** One append of a client: its request, which the client may repeat, and its first answer. */
 final class Attempt {
 
+    private static final String ERASURE = "an erasure";
+    private static final String REASON = ",\"reason\":\"";
+
     final WriteQuorum w;
     final OptionalInt timeoutMs;
 
@@ -37,6 +42,9 @@ final class Attempt {
 
     /** The offset from which the stream of the first message must have no entry; empty for no such condition. */
     private OptionalLong expectedOfStream = OptionalLong.empty();
+
+    /** Present if this append is an erasure, whose reason is the only message. */
+    private final Optional<Erasure> erasure;
 
     private final boolean hasStreams;
     private boolean mayExpect;
@@ -54,18 +62,40 @@ final class Attempt {
         this.timeoutMs = timeoutMs;
         this.since = since;
         Random random = run.random;
-        for (int left = run.isHealed() ? 1 : size(random); left > 0; left--) {
-            String message = key + "." + left + ":" + SampleRecords.text(random).repeat(1 + random.nextInt(10));
+        boolean erases = run.kind.erases() && !run.isHealed() && since > 0 && random.nextInt(12) == 0;
+        erasure = erases ? Optional.of(erasure(since, random)) : Optional.empty();
+        for (int left = run.isHealed() || erases ? 1 : size(random); left > 0; left--) {
+            String message = key + "." + left + ":"
+                    + (erases ? ERASURE : SampleRecords.text(random).repeat(1 + random.nextInt(10)));
             messages.add(message);
             calls.add(run.history().append(client, message, w.nodes()));
         }
         run.history().together(messages);
         // A client does not know when a new log replaces the old one, and must not repeat an append there.
-        isRetried = run.kind == Kind.SHARED || run.kind != Kind.RESETS && random.nextInt(4) == 0;
+        isRetried =
+                run.kind == Kind.SHARED || run.kind != Kind.RESETS && random.nextInt(run.kind.erases() ? 2 : 4) == 0;
         hasStreams = run.kind.hasStreams();
         mayExpect = run.kind == Kind.STREAMS && !run.isHealed();
         boolean isConditional = run.kind != Kind.SHARED && !run.isHealed() && random.nextInt(6) == 0;
         expectedEnd = isConditional ? OptionalInt.of(random.nextInt(4) > 0 ? 0 : 1) : OptionalInt.empty();
+    }
+
+    /** Draws a stream, a prefix or one of the last entries. */
+    private static Erasure erasure(long committed, Random random) {
+        long before = Math.max(1, committed - random.nextInt(10));
+        return switch (random.nextInt(4)) {
+            case 0 -> Erasure.ofEntry(before - 1);
+            case 1 -> new Erasure(random.nextBoolean() ? "r*" : "t*", before);
+            default -> new Erasure("s" + (3 + random.nextInt(4)), before);
+        };
+    }
+
+    /** The message that a client has appended. Of an erasure, that is the reason. */
+    static String messageOf(Entry entry) {
+        String text = entry.message();
+        return entry.kind() == Entry.Kind.ERASURE
+                ? text.substring(text.indexOf(REASON) + REASON.length(), text.length() - 2)
+                : text;
     }
 
     /** Draws the number of messages, sometimes more than one replicate call carries. */
@@ -85,6 +115,9 @@ final class Attempt {
 
     /** The stream of a message, which follows from its text; {@code ""} for none. */
     static String streamOf(String message) {
+        if (message.endsWith(ERASURE)) {
+            return Erasure.STREAM;
+        }
         int kind = Math.floorMod(message.hashCode(), 10);
         if (kind >= 8) { // short streams, and rare ones
             String append = message.substring(message.indexOf(':') + 1, message.indexOf('.'));
@@ -98,13 +131,18 @@ final class Attempt {
         return new Append(
                 key,
                 isRepeated ? OptionalLong.of(since) : OptionalLong.empty(),
-                messages.stream().map(message -> message.getBytes(UTF_8)).toList(),
+                messages.stream()
+                        .map(message -> erasure.map(one -> one.message(REASON + message + '"'))
+                                .orElse(message)
+                                .getBytes(UTF_8))
+                        .toList(),
                 hasStreams ? streams(end) : AppendStreams.NONE,
                 w,
                 expectedEnd.isPresent() ? Set.of(end + expectedEnd.getAsInt()) : Set.of(),
                 Optional.empty(),
                 SpanContext.getInvalid(),
-                "client");
+                "client",
+                erasure.isPresent() ? Entry.Kind.ERASURE : Entry.Kind.MESSAGE);
     }
 
     private AppendStreams streams(long end) {

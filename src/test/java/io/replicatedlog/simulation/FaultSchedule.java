@@ -30,7 +30,7 @@ final class FaultSchedule {
                     run.random.nextLong(run.kind.faultsMs()),
                     run.kind.changesPrimary() ? this::deposePrimary : this::injectFault);
         }
-        if (run.kind == Kind.ROT) {
+        if (run.kind == Kind.ROT || run.kind == Kind.ERASED_ROT) {
             run.repeat(disks::flipBit);
         }
         if (run.kind == Kind.LOST_DISKS && run.random.nextBoolean()) {

@@ -27,7 +27,11 @@ enum Kind {
     /** As {@link #FAIL_OVERS}, and primaries that cannot be called. */
     ONE_WAY,
     /** As {@link #FAIL_OVERS}. Few appends may wait, and clients send several appends in one request. */
-    SHARED;
+    SHARED,
+    /** As {@link #FAIL_OVERS}. Messages belong to streams, and some appends are erasures. */
+    ERASURES,
+    /** As {@link #ROT}, with the streams and erasures of {@link #ERASURES}. */
+    ERASED_ROT;
 
     private static final long FAULTS_MS = 3_000;
 
@@ -44,7 +48,11 @@ enum Kind {
     }
 
     boolean hasStreams() {
-        return this == STREAMS || this == RESETS;
+        return this == STREAMS || this == RESETS || erases();
+    }
+
+    boolean erases() {
+        return this == ERASURES || this == ERASED_ROT;
     }
 
     boolean losesStorage() {
@@ -53,7 +61,12 @@ enum Kind {
 
     /** Returns whether the primary changes all the time. */
     boolean changesPrimary() {
-        return this == FAIL_OVERS || this == STREAMS || this == CHANGES || this == ONE_WAY || this == SHARED;
+        return this == FAIL_OVERS
+                || this == STREAMS
+                || this == CHANGES
+                || this == ONE_WAY
+                || this == SHARED
+                || this == ERASURES;
     }
 
     /** Returns whether operators or the retention settings trim the log in some runs. */
@@ -78,7 +91,7 @@ enum Kind {
     int nodes(Random random) {
         return switch (this) {
             case CHANGES -> 6;
-            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY, SHARED -> 3 + random.nextInt(3);
+            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY, SHARED, ERASURES, ERASED_ROT -> 3 + random.nextInt(3);
             case NETWORK, RESETS -> 2 + random.nextInt(4);
             default -> 1 + random.nextInt(7);
         };
@@ -92,7 +105,7 @@ enum Kind {
     int faults(Random random) {
         return switch (this) {
             case CHANGES -> 30 + random.nextInt(20);
-            case FAIL_OVERS, STREAMS, SHARED -> 16 + random.nextInt(8);
+            case FAIL_OVERS, STREAMS, SHARED, ERASURES -> 16 + random.nextInt(8);
             default -> random.nextInt(random.nextInt(4) == 0 ? 50 : 16);
         };
     }

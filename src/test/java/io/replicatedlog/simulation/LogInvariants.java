@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.reading.ReadLevel;
 import java.util.List;
@@ -61,7 +60,7 @@ final class LogInvariants {
     private void checkEndOfAppend(long end) {
         Log log = node.log();
         if (end > log.start() && end <= log.end()) {
-            String last = SampleRecords.list(log.read(end - 1, 1, 1)).get(0).message();
+            String last = cluster.archive.messageOf(log.read(end - 1, 1, 1).entryAt(end - 1));
             assertThat(Attempt.following(last))
                     .as("messages of the same append after offset %d, where a part of the log of %s ends", end, node)
                     .isZero();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.metrics.SampleSurvey;
@@ -175,7 +176,8 @@ final class MeteredCluster implements AutoCloseable {
                 Set.of(),
                 Optional.empty(),
                 SpanContext.getInvalid(),
-                "");
+                "",
+                Entry.Kind.MESSAGE);
         try {
             cluster.primary().ifPresent(node -> node.process().append(append, OptionalInt.empty()));
         } catch (ReplicatedLogException e) {

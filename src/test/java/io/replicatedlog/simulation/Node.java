@@ -21,6 +21,7 @@ final class Node {
     final HeartbeatInvariants heartbeatInvariants;
     final LogInvariants logInvariants;
     final StreamInvariants streamInvariants;
+    final ErasureInvariants erasureInvariants;
     private final UntrimmedLog untrimmedLog;
     private final NodeFactory factory;
     private final Cluster cluster;
@@ -46,6 +47,7 @@ final class Node {
         this.heartbeatInvariants = new HeartbeatInvariants(this, run);
         this.logInvariants = new LogInvariants(this, cluster, run);
         this.streamInvariants = new StreamInvariants(this, cluster.archive, run);
+        this.erasureInvariants = new ErasureInvariants(this, cluster.archive, run);
     }
 
     /** Starts a process if none runs. The process ends at once if its disk fails. */
@@ -96,6 +98,9 @@ final class Node {
                 if (run.kind == Kind.STREAMS) {
                     streamInvariants.check(committed);
                 }
+                if (run.kind.erases()) {
+                    erasureInvariants.checkReads();
+                }
             }
         });
     }
@@ -143,6 +148,7 @@ final class Node {
     }
 
     private void storageLost() {
+        erasureInvariants.storageLost();
         logInvariants.storageLost();
         replicationInvariants.storageLost();
         run.history().storageLost(machine.name);
@@ -156,6 +162,7 @@ final class Node {
     /** Flips a bit on the disk. Until the repair, the node may lose uncommitted entries, and show fewer committed ones. */
     void flipBit() {
         if (disk.flipBit()) {
+            erasureInvariants.storageLost();
             logInvariants.storageLost();
             run.history().storageLost(machine.name);
             processEnded(Fault.BIT_FLIPPED);

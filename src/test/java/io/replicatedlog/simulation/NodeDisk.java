@@ -34,6 +34,8 @@ final class NodeDisk {
     /** The end of the log in the copy. */
     private long copiedEnd;
 
+    private boolean hasFailed;
+
     /** The end of a hang. */
     private long hangsUntilMs;
 
@@ -224,12 +226,19 @@ final class NodeDisk {
 
     // --- failures
 
+    /** Returns whether this disk was ever full, or has ever failed. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+
     void failForces() {
+        hasFailed = true;
         files.failForces();
         run.count(Fault.FORCES_FAIL);
     }
 
     void fill() {
+        hasFailed = true;
         files.reserve(Long.MAX_VALUE / 4);
         run.count(Fault.DISK_FULL);
     }

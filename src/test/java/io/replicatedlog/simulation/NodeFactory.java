@@ -107,6 +107,7 @@ final class NodeFactory {
             recordVersion = Math.max(recordVersion, Math.min(release, RecordFormat.VERSION));
         }
         settings.put("replicatedlog.record-version", recordVersion);
+        settings.put("replicatedlog.erase-period-ms", run.kind.erases() ? 100 + run.random.nextInt(1_500) : 60_000);
         if (run.kind == Kind.SHARED) {
             settings.put("replicatedlog.max-waiting-appends", 3);
         }
@@ -141,6 +142,11 @@ final class NodeFactory {
             @Override
             public IndexLimits indexLimits() {
                 return INDEX;
+            }
+
+            @Override
+            public void rewrote(int bytes) {
+                node.machine.suspendSometimes();
             }
 
             @Override

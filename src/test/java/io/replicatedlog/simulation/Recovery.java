@@ -102,6 +102,7 @@ final class Recovery {
                     .as("appends that wait for %d nodes", w)
                     .isZero();
         }
+        primary.members().forEach(node -> node.erasureInvariants.checkFiles());
         primary.members().stream().filter(node -> node != primary).forEach(node -> checkSecondary(node, primary));
     }
 

@@ -35,8 +35,9 @@ final class Simulation {
         for (int reads = run.random.nextInt(3); reads > 0; reads--) {
             run.time.after(run.random.nextInt(100), reader::readUntilHealed);
         }
-        List<SourceClient> clients =
-                List.of(new SourceClient(true, cluster, run), new SourceClient(false, cluster, run));
+        List<SourceClient> clients = run.kind.erases()
+                ? List.of() // they expect every message; ErasureInvariants reads instead
+                : List.of(new SourceClient(true, cluster, run), new SourceClient(false, cluster, run));
         clients.forEach(SourceClient::stayConnected);
         FaultSchedule faults = new FaultSchedule(cluster, run);
         faults.start();
@@ -50,7 +51,10 @@ final class Simulation {
                 run.time.steps(),
                 run.history().count(History.Outcome.ACKNOWLEDGED),
                 reader.answers(),
-                clients.stream().mapToLong(SourceClient::received).sum(),
+                clients.stream().mapToLong(SourceClient::received).sum()
+                        + cluster.nodes.stream()
+                                .mapToLong(node -> node.erasureInvariants.erasedEntries())
+                                .sum(),
                 run.faults);
     }
 }

@@ -26,7 +26,7 @@ final class UntrimmedLog {
             messages.clear();
             messages.addAll(archive.below(start));
         }
-        now.from(messages.size()).forEach(entry -> messages.add(entry.message()));
+        now.from(messages.size()).forEach(entry -> messages.add(archive.messageOf(entry)));
         seen = now;
         return List.copyOf(messages);
     }

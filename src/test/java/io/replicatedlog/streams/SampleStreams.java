@@ -3,6 +3,7 @@ package io.replicatedlog.streams;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.ReadableEnd;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.ManualTime;
 import java.util.Optional;
@@ -37,7 +38,8 @@ public final class SampleStreams {
 
     private static NamedStreams of(Log log, WaitingReaders readers, SortedStore store, IndexLimits limits) {
         return new NamedStreams(
-                new NamedStreams.Source(log, readers, () -> Optional.of(new UUID(1, 1)), () -> true),
+                new NamedStreams.Source(
+                        new ShownRecords(log, readers, () -> {}), () -> Optional.of(new UUID(1, 1)), () -> true),
                 store,
                 limits,
                 new ManualTime(),

@@ -69,8 +69,15 @@ public final class ClusterDocuments {
     public record MemberChangeDocument(String at, URI url, String state) {}
 
     /** The storage of a node. */
-    @JsonbPropertyOrder({"kind", "durable", "failure", "full"})
-    public record StorageDocument(String kind, long durable, String failure, Boolean full) {}
+    @JsonbPropertyOrder({"kind", "durable", "failure", "full", "pendingErasures", "erasedBefore", "keptFiles"})
+    public record StorageDocument(
+            String kind,
+            long durable,
+            String failure,
+            Boolean full,
+            int pendingErasures,
+            long erasedBefore,
+            List<String> keptFiles) {}
 
     /** The number of healthy nodes, and the number that appends require. */
     @JsonbPropertyOrder({"required", "healthy"})

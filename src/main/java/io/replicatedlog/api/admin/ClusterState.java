@@ -200,7 +200,14 @@ class ClusterState {
 
     private StorageDocument storage() {
         String kind = config.storage().directory().isPresent() ? "file" : "memory";
+        Storage.Erasing erasing = storage.erasing();
         return new StorageDocument(
-                kind, stored.durable(), storage.failure().orElse(null), stored.isFull() ? Boolean.TRUE : null);
+                kind,
+                stored.durable(),
+                storage.failure().orElse(null),
+                stored.isFull() ? Boolean.TRUE : null,
+                erasing.pending(),
+                erasing.doneBefore(),
+                storage.keptFiles());
     }
 }

@@ -4,6 +4,7 @@ import io.replicatedlog.access.Permit;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.WriteQuorum;
@@ -91,7 +92,8 @@ public record AppendRequest(
                 condition.expectedEnds(),
                 condition.logId(),
                 sender.trace(),
-                sender.permit().caller().name());
+                sender.permit().caller().name(),
+                Entry.Kind.MESSAGE);
     }
 
     /** Checks that the token may append each message, and set each condition. */

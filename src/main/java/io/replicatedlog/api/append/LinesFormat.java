@@ -63,7 +63,7 @@ final class LinesFormat implements BodyFormat {
             if (first == Event.START_OBJECT) {
                 JsonBody.readObject(parser, (name, value, rest) -> {
                     switch (name) {
-                        case "offset", "epoch", "timestamp", "by" -> JsonBody.skip(value, rest);
+                        case "offset", "epoch", "timestamp", "by", "erased", "erasure" -> JsonBody.skip(value, rest);
                         default -> fields.read(name, value, rest);
                     }
                 });

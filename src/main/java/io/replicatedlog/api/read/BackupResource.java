@@ -13,6 +13,7 @@ import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.RequestRefusedException;
@@ -54,6 +55,9 @@ public class BackupResource {
 
     @Inject
     private Log log;
+
+    @Inject
+    private ShownRecords shown;
 
     @Inject
     private IdentityStore identity;
@@ -109,7 +113,7 @@ public class BackupResource {
         if (first > end) {
             throw RequestRefusedException.notCommitted(end, "be backed up from offset " + first + " on");
         }
-        BackupStream stream = new BackupStream(log, identity, id, first, end);
+        BackupStream stream = new BackupStream(shown, identity, id, first, end);
         hold.advance(first);
         StreamingOutput output = out -> {
             try {

@@ -2,9 +2,9 @@ package io.replicatedlog.api.read;
 
 import io.replicatedlog.backup.Part;
 import io.replicatedlog.identity.IdentityStore;
-import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -15,13 +15,13 @@ import java.util.zip.CRC32C;
 /**
  * Writes one part of a backup from a running log, page by page.
  *
- * @param log with the entries
+ * @param shown has the log; erased messages are left out although its files may still have them
  * @param identity shows whether the log was replaced
  * @param id of that log
  * @param from the first offset, at or above the start of the log
- * @param end the offset at which to stop; everything below is committed and never changes
+ * @param end the offset at which to stop; everything below is committed
  */
-public record BackupStream(Log log, IdentityStore identity, UUID id, long from, long end) {
+public record BackupStream(ShownRecords shown, IdentityStore identity, UUID id, long from, long end) {
 
     /** Like {@link #write(OutputStream, LongConsumer)}, without reporting the progress. */
     public void write(OutputStream out) throws IOException {
@@ -38,9 +38,9 @@ public record BackupStream(Log log, IdentityStore identity, UUID id, long from, 
      */
     public void write(OutputStream out, LongConsumer progress) throws IOException {
         CRC32C crc = new CRC32C();
-        write(new Part(id, from, log.epochBefore(from), identity.load().recordVersion()).encode(), crc, out);
+        write(new Part(id, from, shown.log().epochBefore(from), identity.load().recordVersion()).encode(), crc, out);
         for (long next = from; next < end; ) {
-            Records page = LogPages.next(log, next, end);
+            Records page = shown.page(next, end, ReadLevel.COMMITTED);
             // Checked after reading, because the log may have been replaced meanwhile.
             if (page.isEmpty() || !identity.load().isOf(id)) {
                 throw new IOException("Log " + id + " was replaced by another one");

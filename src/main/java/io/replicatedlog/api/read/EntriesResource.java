@@ -18,7 +18,6 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
@@ -66,9 +65,17 @@ public class EntriesResource {
     private HttpServletRequest request;
 
     /** One entry; on the primary, with the number of nodes that have stored it. */
-    @JsonbPropertyOrder({"offset", "epoch", "timestamp", "message", "stream", "by", "acks"})
+    @JsonbPropertyOrder({"offset", "epoch", "timestamp", "message", "stream", "by", "erased", "erasure", "acks"})
     public record EntryDocument(
-            long offset, long epoch, long timestamp, String message, String stream, String by, Integer acks) {}
+            long offset,
+            long epoch,
+            long timestamp,
+            String message,
+            String stream,
+            String by,
+            Boolean erased,
+            Boolean erasure,
+            Integer acks) {}
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
@@ -127,8 +134,9 @@ public class EntriesResource {
     @Path("/{offset}")
     @LimitedRoles(Scope.READS_SOME)
     public Response entry(@PathParam("offset") String offset) {
-        Log log = node.storage().log();
-        Records found = offset.matches("[0-9]{1,18}") ? log.read(Long.parseLong(offset), 1, 1) : Records.empty(0);
+        Records found = offset.matches("[0-9]{1,18}")
+                ? node.shown().one(Long.parseLong(offset), ReadLevel.LOCAL)
+                : Records.empty(0);
         long end = node.readers().end(ReadLevel.LOCAL);
         if (found.isEmpty() || found.first() >= end) {
             return Problem.response(ProblemType.NOT_FOUND, "No entry has this offset; the log ends at " + end);
@@ -144,6 +152,8 @@ public class EntriesResource {
                 entry.message(),
                 entry.stream().isEmpty() ? null : entry.stream(),
                 entry.writer().isEmpty() ? null : entry.writer(),
+                entry.kind() == Entry.Kind.ERASED ? Boolean.TRUE : null,
+                entry.kind() == Entry.Kind.ERASURE ? Boolean.TRUE : null,
                 acks);
         return Response.ok(document, MediaType.APPLICATION_JSON_TYPE).build();
     }

@@ -34,6 +34,9 @@ public final class EntryJson {
         if (!entry.writer().isEmpty()) {
             quote(entry.writer(), json.append(",\"by\":"));
         }
+        if (entry.kind() != Entry.Kind.MESSAGE) {
+            json.append(entry.kind() == Entry.Kind.ERASED ? ",\"erased\":true" : ",\"erasure\":true");
+        }
         return json.append('}').toString();
     }
 

@@ -87,6 +87,7 @@ enum ReadFormat {
                 text.write(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
             }
             text.write(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
+            text.write(excerpt.first().lacksErased() ? ",\"erased\":true" : "");
         }
         text.append('}').flush();
     }
@@ -119,6 +120,11 @@ enum ReadFormat {
         @Override
         public void trimmed(long start) {
             text.append(event("trimmed", start - 1, "{\"start\":" + start + "}"));
+        }
+
+        @Override
+        public void erased(long from) {
+            text.append(event("erased", from - 1, "{\"erased\":true,\"from\":" + from + "}"));
         }
 
         /** One event, whose data must be on one line. */

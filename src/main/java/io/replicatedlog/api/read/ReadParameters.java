@@ -9,8 +9,6 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.TimeRange;
 import jakarta.ws.rs.core.UriInfo;
-import java.time.DateTimeException;
-import java.time.OffsetDateTime;
 import java.util.function.UnaryOperator;
 
 /** The parameters of a read of any source, as the client sent them; {@code null} for one that is absent. */
@@ -21,8 +19,6 @@ record ReadParameters(String from, String limit, String level, String waitMs, St
     static final String AS = "as";
 
     static final String LAST_EVENT_ID = "Last-Event-ID";
-
-    private static final long NANOS_PER_MS = 1_000_000;
 
     static final int PAGE_ENTRIES = 1_000;
 
@@ -59,24 +55,7 @@ record ReadParameters(String from, String limit, String level, String waitMs, St
                     ProblemType.BAD_REQUEST,
                     "A time cannot be combined with from=end or from=last, and \"until\" not with \"waitMs\"");
         }
-        return new TimeRange(time(SINCE, since, Long.MIN_VALUE), time(UNTIL, until, Long.MAX_VALUE));
-    }
-
-    private static long time(String name, String value, long otherwise) {
-        try {
-            // A plus sign that was not encoded arrives as a space.
-            return value == null
-                    ? otherwise
-                    : OffsetDateTime.parse(
-                                    value.replaceFirst("^(.{10}) ", "$1T").replace(' ', '+'))
-                            .plusNanos(NANOS_PER_MS - 1)
-                            .toInstant()
-                            .toEpochMilli();
-        } catch (DateTimeException | ArithmeticException e) {
-            throw new BadRequestProblem(
-                    ProblemType.BAD_REQUEST,
-                    "\"" + name + "\" must be a time with a zone (RFC 3339), such as 2026-12-24T18:00:00Z");
-        }
+        return new TimeRange(Query.timeMs(SINCE, since, Long.MIN_VALUE), Query.timeMs(UNTIL, until, Long.MAX_VALUE));
     }
 
     /** Validates the parameters. The wait ends with the client's token at the latest. */

@@ -5,6 +5,8 @@ import static io.replicatedlog.log.SampleRecords.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.log.ErasePlan;
+import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
@@ -59,22 +61,22 @@ class SegmentedLogTrimTest {
             SimulatedDisk failing = disk.copy();
             SegmentedLog interrupted = new SegmentedLog(failing, LIMITS);
             failing.failAfter(calls);
-            interrupted.erase();
+            eraseTrimmed(interrupted);
             failing.crash(new Random(calls));
             failing.heal();
 
             try (SegmentedLog opened = new SegmentedLog(failing, LIMITS)) {
                 assertThat(messages(opened)).as("after %d calls", calls).isEqualTo(kept);
-                opened.erase();
+                eraseTrimmed(opened);
                 assertThat(failing.list()).doesNotContain(SegmentRewrite.ERASING, Segment.name(start - 1));
             }
         }
 
-        assertThat(log.erase()).isEqualTo(RecordFormat.HEADER_BYTES + 1);
+        assertThat(eraseTrimmed(log)).isEqualTo(RecordFormat.HEADER_BYTES + 1);
 
         assertThat(segments()).first().isEqualTo(Segment.name(start));
         assertThat(messages(log)).isEqualTo(kept);
-        assertThat(log.erase()).as("nothing is left to erase").isZero();
+        assertThat(eraseTrimmed(log)).as("nothing is left to erase").isZero();
         assertThat(append(log, 3, "g")).isEqualTo(6);
     }
 
@@ -133,5 +135,9 @@ class SegmentedLogTrimTest {
 
     private List<String> segments() {
         return disk.list().stream().filter(name -> name.endsWith(".log")).toList();
+    }
+
+    private static long eraseTrimmed(Log log) {
+        return log.erase(ErasePlan.ofTrimmed(log, bytes -> {})).copiedBytes();
     }
 }

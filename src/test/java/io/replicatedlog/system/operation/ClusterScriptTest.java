@@ -12,6 +12,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.SampleRecords;
+import io.replicatedlog.reading.SampleShown;
 import io.replicatedlog.system.fixture.Command;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -442,7 +443,7 @@ class ClusterScriptTest {
         IdentityStore identity = IdentityStore.inMemory(new UUID(8, 8));
         identity.update(before -> before.following(
                 new Epoch(id, 1), Optional.empty(), Optional.of(URI.create("http://a")), Optional.empty()));
-        new BackupStream(log, identity, id, 0, 1).write(out);
+        new BackupStream(SampleShown.of(log), identity, id, 0, 1).write(out);
     }
 
     private void makeWritableForAllUsers() throws IOException {

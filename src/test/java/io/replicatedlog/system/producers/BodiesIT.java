@@ -98,6 +98,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
                       {"body":{"stringValue":"Zoë"}},{"body":{"stringValue":"€"}}]}]}]}""", RECORDS),
             new Route("/api/v1/ingest/{name}/v1/logs", "application/x-protobuf", protobuf(), "HTTP/1.1 200", RECORDS),
             Route.answering("/v1/trim", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
+            Route.answering("/v1/erase", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/cluster/primary", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/cluster/nodes", "{\n\"Zoë\":1}", "\\\"Zoë\\\""),
             Route.answering("/v1/internal/replicate", "{\n\"message\":\"Zoë\"}", "\\\"order\\\""),

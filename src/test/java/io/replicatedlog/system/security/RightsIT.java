@@ -101,6 +101,7 @@ class RightsIT {
             POST /cluster/primary               | {}                                                  | A
             POST /cluster/nodes                 | {}                                                  | A
             DELETE /cluster/nodes               |                                                     | A
+            POST /erase                         | {}                                                  | A
             POST /trim                          | {}                                                  | A
             """;
 

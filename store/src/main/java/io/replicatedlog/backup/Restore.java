@@ -3,6 +3,7 @@ package io.replicatedlog.backup;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
+import io.replicatedlog.log.ErasePlan;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.disk.DirectoryDisk;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
 /**
  * Creates a node's data directory from a backup. The restored log is a new one: it gets a new id when a node becomes
  * its primary, because the original log may have continued. It keeps the offsets, epochs, times and keys of the
- * original. A backup does not contain the members.
+ * original. A backup does not contain the members. The erasures in the backup are applied.
  */
 public final class Restore {
 
@@ -142,6 +143,10 @@ public final class Restore {
             content = source.readInto(filling);
             filling.begin(content);
             log.force();
+            if (!log.erase(ErasePlan.ofAll(log)).isComplete()) {
+                throw new IOException(
+                        "Cannot apply the erasures of the backup: the disk needs room for one more file of the log");
+            }
         }
         IdentityFile.create(
                 disk,

@@ -1,5 +1,12 @@
 package io.replicatedlog.log;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Base64;
+
 /**
  * A message with its position in the log.
  *
@@ -25,6 +32,9 @@ public record Entry(
         String message,
         Kind kind,
         String writer) {
+
+    private static final String FINGERPRINT = "\u001e";
+    private static final int FINGERPRINT_BYTES = 9;
 
     /** The meaning of a record's flags. */
     public enum Kind {
@@ -63,5 +73,27 @@ public record Entry(
     /** Returns whether the next entry belongs to the same append. */
     public boolean isContinued() {
         return RecordFormat.isContinued(group);
+    }
+
+    /** This entry without its message and its writer. Only a fingerprint of its key remains. */
+    public Entry erased() {
+        return new Entry(offset, epoch, timestamp, group, fingerprint(key), stream, previous, "", Kind.ERASED, "");
+    }
+
+    /** The key of an erased entry, by which a repeated append is still recognized. No client's key has its first character. */
+    public static String fingerprint(String key) {
+        if (key.isEmpty() || isFingerprint(key)) {
+            return key;
+        }
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(key.getBytes(UTF_8));
+            return FINGERPRINT + Base64.getEncoder().encodeToString(Arrays.copyOf(hash, FINGERPRINT_BYTES));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("Every Java platform has SHA-256", e);
+        }
+    }
+
+    public static boolean isFingerprint(String key) {
+        return key.startsWith(FINGERPRINT);
     }
 }

@@ -3,13 +3,17 @@ package io.replicatedlog.log;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 
 /** A log on the heap, limited in bytes, that is lost when the process ends. Thread-safe: guarded by its own monitor. */
 public final class InMemoryLog implements Log {
 
     /** The overhead of a record on the heap: the array's header, padding and the reference in the list. */
     static final int OVERHEAD_BYTES = 28;
+
+    private static final int ERASED_AT_ONCE = 1_000;
 
     private final long maxBytes;
     private final Holds holds = new Holds(this, this::freeBytes);
@@ -22,6 +26,9 @@ public final class InMemoryLog implements Log {
     /** The records; offset {@code start + i} is at index {@code i}. */
     private List<byte[]> records = new ArrayList<>();
 
+    private final NavigableSet<Long> erasures = new TreeSet<>();
+
+    private long erasedUntil;
     private long usedBytes;
     private long lastEpoch;
     private long incarnation;
@@ -98,6 +105,9 @@ public final class InMemoryLog implements Log {
         reserve(added.sizeInBytes(), added.count());
         for (long offset = added.first(); offset < added.end(); offset++) {
             records.add(added.encodedAt(offset));
+            if (added.kindAt(offset) == Entry.Kind.ERASURE) {
+                erasures.add(offset);
+            }
         }
         lastEpoch = added.epochAt(added.end() - 1);
     }
@@ -122,7 +132,44 @@ public final class InMemoryLog implements Log {
             List<byte[]> dropped = records.subList(0, (int) (next - start));
             dropped.forEach(record -> usedBytes -= record.length + OVERHEAD_BYTES);
             dropped.clear();
+            erasures.headSet(next).clear();
             start = next;
+        }
+    }
+
+    @Override
+    public synchronized long[] erasures(long from, long until) {
+        return erasures.subSet(from, Math.max(from, until)).stream()
+                .mapToLong(Long::longValue)
+                .toArray();
+    }
+
+    @Override
+    public synchronized long erasedUntil() {
+        return erasedUntil;
+    }
+
+    @Override
+    public ErasePlan.Result erase(ErasePlan plan) {
+        for (long from = start(); from < plan.until(); from += ERASED_AT_ONCE) {
+            eraseSome(plan, from);
+        }
+        synchronized (this) {
+            boolean isSameLog = incarnation == plan.incarnation();
+            erasedUntil = Math.max(erasedUntil, isSameLog ? plan.until() : 0);
+            return new ErasePlan.Result(0, isSameLog);
+        }
+    }
+
+    private synchronized void eraseSome(ErasePlan plan, long from) {
+        if (incarnation == plan.incarnation()) {
+            Records erased = plan.erasures().apply(read(Math.max(from, start), ERASED_AT_ONCE, Integer.MAX_VALUE));
+            for (long offset = erased.first(); offset < erased.end(); offset++) {
+                if (erased.kindAt(offset) == Entry.Kind.ERASED) {
+                    usedBytes += erased.sizeAt(offset) - record(offset).length;
+                    records.set((int) (offset - start), erased.encodedAt(offset));
+                }
+            }
         }
     }
 
@@ -140,6 +187,8 @@ public final class InMemoryLog implements Log {
         records = new ArrayList<>();
         start = next;
         epochBeforeStart = epoch;
+        erasures.clear();
+        erasedUntil = 0;
         usedBytes = 0;
         lastEpoch = epoch;
         incarnation++;
@@ -153,6 +202,7 @@ public final class InMemoryLog implements Log {
         while (end() > end) {
             usedBytes -= records.remove(records.size() - 1).length + OVERHEAD_BYTES;
         }
+        erasures.tailSet(end).clear();
         lastEpoch = epochBefore(end());
     }
 

@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * {@link #appendBoundaryAtOrBefore}. The log may also start inside a group.
  *
  * <p>Thread-safe. Appends are serialized; any number of threads read at the same time and see only complete entries. An
- * entry is immutable until it is truncated.
+ * entry is immutable until it is truncated or erased.
  */
 public interface Log {
 
@@ -176,6 +176,18 @@ public interface Log {
      * @throws StorageException if the trim failed; the log may have the old or the new start
      */
     void trim(long start);
+
+    /** The offsets of the erasures in {@code [from, until)}, in order. Does not wait for the disk. */
+    long[] erasures(long from, long until);
+
+    /** Every erasure below this offset is applied to the stored records. Falls if records may have come back, as in a repair. */
+    long erasedUntil();
+
+    /**
+     * Removes erased and trimmed messages from the storage, while appends and reads continue. A crash at any moment
+     * loses no other entry. One thread at a time may call this.
+     */
+    ErasePlan.Result erase(ErasePlan plan);
 
     /** The readers that ask for trims to be delayed. {@link #trim} itself ignores them. */
     Holds holds();

@@ -293,7 +293,8 @@ public final class RecordFormat {
         return flags <= labelEnd(buffer, position) ? buffer.getLong(flags - Long.BYTES) : UNKNOWN_PREVIOUS;
     }
 
-    static Entry.Kind kind(ByteBuffer buffer, int position) {
+    /** The kind of a verified record. */
+    public static Entry.Kind kind(ByteBuffer buffer, int position) {
         int at = flagsAt(buffer, position);
         int flags = at < labelEnd(buffer, position) ? buffer.get(at) : 0;
         if ((flags & ERASURE_FLAG) != 0) {

@@ -194,6 +194,11 @@ public final class Records implements Iterable<Entry> {
         return RecordFormat.stream(bytes, position(offset));
     }
 
+    /** The kind of the entry at {@code offset}, which must be in this sequence. */
+    public Entry.Kind kindAt(long offset) {
+        return RecordFormat.kind(bytes, position(offset));
+    }
+
     /** As {@link Entry#previous}, for the entry at {@code offset}, which must be in this sequence. */
     public long previousAt(long offset) {
         return RecordFormat.previous(bytes, position(offset));
@@ -236,7 +241,8 @@ public final class Records implements Iterable<Entry> {
     }
 
     /**
-     * Compares with another sequence, which must have records at all of these offsets.
+     * Compares with another sequence, which must have records at all of these offsets. An erased record equals its
+     * original, because each node erases at its own time.
      *
      * @return the offset of the first different record, or the end
      */
@@ -248,7 +254,40 @@ public final class Records implements Iterable<Entry> {
             return end();
         }
         int index = Arrays.binarySearch(positions, differs);
-        return first + (index >= 0 ? index : -index - 2);
+        long offset = first + (index >= 0 ? index : -index - 2);
+        while (offset < end() && isSame(offset, other)) {
+            offset++;
+        }
+        return offset;
+    }
+
+    private boolean isSame(long offset, Records other) {
+        return kindAt(offset) == Entry.Kind.ERASED || other.kindAt(offset) == Entry.Kind.ERASED
+                ? headerAt(offset).erased().equals(other.headerAt(offset).erased())
+                : Arrays.equals(encodedAt(offset), other.encodedAt(offset));
+    }
+
+    /** A copy of these records in which some are replaced, in the order of their offsets. */
+    final class Edit {
+        private final List<Records> runs = new ArrayList<>();
+        private long next = first;
+
+        void replace(Entry entry) {
+            keepUntil(entry.offset());
+            runs.add(new Records(ByteBuffer.wrap(RecordFormat.encode(entry)), new int[1], next++));
+        }
+
+        Records finish() {
+            keepUntil(end());
+            return concat(first, runs);
+        }
+
+        private void keepUntil(long offset) {
+            if (next < offset) {
+                runs.add(between(next, offset));
+                next = offset;
+            }
+        }
     }
 
     /** The records from {@code offset}, without copying; {@code offset} must be between first and end. */
@@ -259,13 +298,19 @@ public final class Records implements Iterable<Entry> {
         if (offset == end()) {
             return empty(offset);
         }
-        int start = position(offset);
-        int skipped = (int) (offset - first);
-        int[] rest = new int[positions.length - skipped];
+        return between(offset, end());
+    }
+
+    /** At least one record. */
+    private Records between(long from, long until) {
+        int start = position(from);
+        int stop = until == end() ? bytes.limit() : position(until);
+        int skipped = (int) (from - first);
+        int[] rest = new int[(int) (until - from)];
         for (int i = 0; i < rest.length; i++) {
             rest[i] = positions[skipped + i] - start;
         }
-        return new Records(bytes.slice(start, bytes.limit() - start), rest, offset);
+        return new Records(bytes.slice(start, stop - start), rest, from);
     }
 
     @Override

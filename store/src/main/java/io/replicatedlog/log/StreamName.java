@@ -1,5 +1,6 @@
 package io.replicatedlog.log;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** The allowed names of streams. The names {@code .} and {@code ..} disappear from URLs. */
@@ -7,6 +8,9 @@ public final class StreamName {
 
     /** What a name may be, to complete a sentence. */
     public static final String ALLOWED = "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..";
+
+    /** The starts of the names of a consumer's streams. */
+    public static final List<String> OF_CONSUMERS = List.of("consumer:", "failed:");
 
     private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
 
@@ -19,5 +23,15 @@ public final class StreamName {
     /** Returns whether a name can start with this text. */
     public static boolean isPrefix(String text) {
         return isValid(text) || text.matches("\\.{0,2}");
+    }
+
+    /** Returns whether a name or a prefix starts as the streams of consumers do. */
+    public static boolean isOfConsumer(String text) {
+        return text.startsWith(OF_CONSUMERS.get(0)) || text.startsWith(OF_CONSUMERS.get(1));
+    }
+
+    /** The prefix of a role or an erasure covers the streams of consumers only if it starts as they do. */
+    public static boolean isCovered(String name, String prefix) {
+        return name.startsWith(prefix) && isOfConsumer(name) == isOfConsumer(prefix);
     }
 }

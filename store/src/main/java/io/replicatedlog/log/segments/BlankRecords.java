@@ -1,5 +1,6 @@
 package io.replicatedlog.log.segments;
 
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.disk.DiskFile;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class BlankRecords {
             byte[] message = new byte[bytes - RecordFormat.HEADER_BYTES];
             RecordFormat.encode(record, tip.end(), index.lastEpoch(), 0, 0, NO_KEY, message);
             file.write(tip.size(), record.flip());
-            index.add(bytes, index.lastEpoch());
+            index.add(bytes, index.lastEpoch(), Entry.Kind.MESSAGE);
         }
     }
 }

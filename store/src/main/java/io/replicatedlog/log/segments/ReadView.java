@@ -109,6 +109,23 @@ final class ReadView {
         }
     }
 
+    /** Replaces a segment in memory with a copy that has the same offsets. */
+    void replace(Segment copy) {
+        change(end, () -> segments.add(copy, false));
+    }
+
+    /** As {@link Log#erasures}. */
+    long[] erasures(long from, long until) {
+        lock.readLock().lock();
+        try {
+            return segments == null || segments.isEmpty()
+                    ? new long[0]
+                    : segments.erasures(Math.max(from, start.offset()), Math.min(until, end));
+        } finally {
+            lock.readLock().unlock();
+        }
+    }
+
     /** Truncates the segments in memory. */
     void truncate(Truncation truncation, long newEnd) {
         change(newEnd, truncation::forget);

@@ -1,6 +1,7 @@
 package io.replicatedlog.log.segments;
 
 import io.replicatedlog.log.CorruptRecordException;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.disk.DiskFile;
 import java.io.EOFException;
@@ -76,6 +77,11 @@ final class RecordWindow {
     /** The epoch of the record at this position, which must be loaded. */
     long epoch(long position) {
         return RecordFormat.epoch(window, (int) (position - windowAt));
+    }
+
+    /** The kind of the verified record at this position, which must be loaded. */
+    Entry.Kind kind(long position) {
+        return RecordFormat.kind(window, (int) (position - windowAt));
     }
 
     /**

@@ -92,7 +92,7 @@ final class Segment implements Closeable {
     void append(Records records) throws IOException {
         write(records.bytes());
         for (long offset = records.first(); offset < records.end(); offset++) {
-            index.add(records.sizeAt(offset), records.epochAt(offset));
+            index.add(records.sizeAt(offset), records.epochAt(offset), records.kindAt(offset));
         }
     }
 

@@ -1,13 +1,15 @@
 package io.replicatedlog.log.segments;
 
+import io.replicatedlog.log.Entry;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
- * The sparse index of one segment: its end, its epochs, and a place about every {@value #INTERVAL_BYTES} bytes. The
+ * The sparse index of one segment: its end, its epochs, its erasures, and a place about every {@value #INTERVAL_BYTES} bytes. The
  * index is in memory. For a sealed segment it is also in a file, so that the next start need not scan the segment. The
  * file, big-endian:
  *
@@ -18,6 +20,7 @@ import java.util.zip.CRC32C;
  * 20  int32   size of the segment in bytes
  * 24  int32   number of epochs, then for each: int64 its first offset, int64 the epoch
  *     int32   number of places, then for each: int32 offset relative to the first, int32 position
+ *     int32   for each erasure: its offset relative to the first
  *     int32   CRC-32C of all preceding bytes
  * </pre>
  *
@@ -44,6 +47,11 @@ final class SegmentIndex {
 
     private int placeCount;
 
+    /** The offsets of the erasures, relative to the first; {@code erasureCount} of them. */
+    private int[] erasures = {};
+
+    private int erasureCount;
+
     /** A record and its position in the segment. */
     record Place(long offset, int position) {}
 
@@ -56,7 +64,10 @@ final class SegmentIndex {
     }
 
     /** Adds a record at the end. */
-    synchronized void add(int bytes, long epoch) {
+    synchronized void add(int bytes, long epoch, Entry.Kind kind) {
+        if (kind == Entry.Kind.ERASURE) {
+            addErasure((int) (end - first));
+        }
         if (epochCount == 0 || epochs[2 * epochCount - 1] != epoch) {
             addEpoch(end, epoch);
         }
@@ -104,6 +115,14 @@ final class SegmentIndex {
         return epochs[2 * found + 1];
     }
 
+    /** Passes on the offsets of the erasures in {@code [from, until)}. */
+    synchronized void erasures(long from, long until, LongConsumer found) {
+        int at = Arrays.binarySearch(erasures, 0, erasureCount, (int) (Math.max(first, Math.min(from, end)) - first));
+        for (int i = at < 0 ? -at - 1 : at; i < erasureCount && first + erasures[i] < until; i++) {
+            found.accept(first + erasures[i]);
+        }
+    }
+
     /** The epoch of the last entry; 0 if there is none. */
     synchronized long lastEpoch() {
         return epochCount == 0 ? 0 : epochs[2 * epochCount - 1];
@@ -119,11 +138,14 @@ final class SegmentIndex {
         while (placeCount > 0 && places[2 * placeCount - 1] >= size) {
             placeCount--;
         }
+        while (erasureCount > 0 && first + erasures[erasureCount - 1] >= end) {
+            erasureCount--;
+        }
     }
 
     /** Encodes the content of the index file. */
     synchronized byte[] encode() {
-        ByteBuffer out = ByteBuffer.allocate(32 + 16 * epochCount + 8 * placeCount + CRC_BYTES)
+        ByteBuffer out = ByteBuffer.allocate(32 + 16 * epochCount + 8 * placeCount + 4 * erasureCount + CRC_BYTES)
                 .putInt(MAGIC)
                 .putLong(first)
                 .putLong(end)
@@ -132,6 +154,7 @@ final class SegmentIndex {
         Arrays.stream(epochs, 0, 2 * epochCount).forEach(out::putLong);
         out.putInt(placeCount);
         Arrays.stream(places, 0, 2 * placeCount).forEach(out::putInt);
+        Arrays.stream(erasures, 0, erasureCount).forEach(out::putInt);
         return out.putInt(checksum(out.array())).array();
     }
 
@@ -160,6 +183,9 @@ final class SegmentIndex {
             for (int places = in.getInt(); places > 0; places--) {
                 index.addPlace(in.getInt(), in.getInt());
             }
+            while (in.remaining() > CRC_BYTES) {
+                index.addErasure(in.getInt());
+            }
             return index.size == size ? Optional.of(index) : Optional.empty();
         } catch (BufferUnderflowException e) {
             return Optional.empty();
@@ -173,6 +199,13 @@ final class SegmentIndex {
         epochs[2 * epochCount] = offset;
         epochs[2 * epochCount + 1] = epoch;
         epochCount++;
+    }
+
+    private void addErasure(int offset) {
+        if (erasureCount == erasures.length) {
+            erasures = Arrays.copyOf(erasures, 2 * erasureCount + 1);
+        }
+        erasures[erasureCount++] = offset;
     }
 
     private void addPlace(int offset, int position) {

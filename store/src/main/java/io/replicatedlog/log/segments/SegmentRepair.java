@@ -7,7 +7,8 @@ import java.nio.ByteBuffer;
 
 /**
  * The new file that replaces a damaged segment. Intact records before and after the damage are copied; the others are
- * fetched. A record has the same bytes on every node, so the next one is found where the fetched one ends.
+ * fetched. A record has the same bytes on every node, so the next one is found where the fetched one ends. If only
+ * one of the two nodes has erased that record, no record starts there, and the rest of the segment is fetched as well.
  *
  * <p>Intact records are retained only if they follow the fetched entry: this node may have had a different entry there,
  * from a primary whose entries were never committed.

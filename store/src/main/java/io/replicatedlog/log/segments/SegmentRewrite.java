@@ -1,16 +1,21 @@
 package io.replicatedlog.log.segments;
 
+import io.replicatedlog.log.ErasePlan;
+import io.replicatedlog.log.Erasures;
+import io.replicatedlog.log.Records;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
+import java.util.function.IntConsumer;
 
 /**
- * Replaces a segment with a copy that lacks its first entries. The file is not changed in place, because a crash in
- * the middle would damage the remaining entries.
+ * Replaces a segment with a copy that lacks its trimmed entries and its erased messages. The file is not changed in
+ * place, because a crash in the middle would damage the remaining entries.
  *
  * <p>{@link #copy} writes a temporary file and forces it; {@link #install} renames that file. So a crash leaves the old
- * segment, or both. In the second case the old segment is below the start, and {@link LogRecovery} deletes it.
+ * segment or the new one. If the copy starts later, and so has another name, a crash can leave both. Then the old
+ * segment is below the start, and {@link LogRecovery} deletes it.
  *
- * <p>Not thread-safe. The caller ensures that the old segment receives no append between the two steps.
+ * <p>Not thread-safe. The caller ensures that the old segment receives no append between the last copy and the install.
  */
 final class SegmentRewrite {
 
@@ -29,31 +34,67 @@ final class SegmentRewrite {
     private final String temporary;
     private final Segment old;
     private final long first;
+    private final Erasures erasures;
     private final SegmentIndex index;
 
     /**
      * Changes no file yet.
      *
      * @param temporary the name of the copy until it is installed
-     * @param first the first offset of the copy; at most the start of the log
+     * @param start of the log
      */
-    SegmentRewrite(Disk disk, String temporary, Segment old, long first) {
+    SegmentRewrite(Disk disk, String temporary, Segment old, long start, Erasures erasures) {
         this.disk = disk;
         this.temporary = temporary;
         this.old = old;
-        this.first = first;
+        this.first = Math.max(start, old.first());
+        this.erasures = erasures;
         this.index = new SegmentIndex(first);
     }
 
-    /** Writes the records that remain to the temporary file, and forces it. The log is unchanged. */
-    void copy() throws IOException, DamagedRecordException {
-        try (Segment copy = new Segment(first, disk.open(temporary), index)) {
-            copy.truncateFile();
-            for (long next = first; next < old.end(); next = copy.end()) {
-                copy.append(old.read(next, Integer.MAX_VALUE, COPY_BYTES));
-            }
-            copy.force();
+    /** Returns whether the copy would differ from the old segment. Searches that segment if the plan cannot tell. */
+    boolean isNeeded(ErasePlan plan) throws IOException, DamagedRecordException {
+        if (first > old.first()) {
+            return true;
         }
+        long end = Math.min(old.end(), plan.until());
+        if (first >= end || !plan.places().maySelect(first, end)) {
+            return false;
+        }
+        for (long next = first; next < end; ) {
+            Records some = old.read(next, Integer.MAX_VALUE, COPY_BYTES);
+            if (!some.equals(erasures.apply(some))) {
+                return true;
+            }
+            next = some.end();
+            plan.pace().accept(some.sizeInBytes());
+        }
+        return false;
+    }
+
+    /**
+     * Writes the records that remain to the temporary file, and forces it. A further call adds what was appended since.
+     * The log is unchanged.
+     */
+    void copy(IntConsumer pace) throws IOException, DamagedRecordException {
+        long end = old.end();
+        try (Segment copy = new Segment(first, disk.open(temporary), index)) {
+            if (copy.size() == 0) {
+                copy.truncateFile();
+            }
+            while (copy.end() < end) {
+                Records some = old.read(copy.end(), Integer.MAX_VALUE, COPY_BYTES);
+                copy.append(erasures.apply(some));
+                copy.force(); // piece by piece: one large force would delay those of appends
+                pace.accept(some.sizeInBytes());
+            }
+        }
+    }
+
+    /** The size of the records that the old segment has received since the last copy, roughly. */
+    long missingBytes() {
+        long end = index.tip().end();
+        return end >= old.end() ? 0 : old.size() - old.index().floor(end).position();
     }
 
     /** The size of the copied records. */
@@ -62,12 +103,18 @@ final class SegmentRewrite {
     }
 
     /**
-     * Makes the copy a segment; durable on return. The old segment is then below the start, and {@link Segments#trim}
-     * removes it.
+     * Gives the copy its name; durable on return. The old index file goes first, because it must never stand beside a
+     * segment that it does not describe.
+     *
+     * @return the new segment, which the caller adds to the segments
      */
-    void install(Segments segments) throws IOException {
+    Segment install() throws IOException {
+        if (first == old.first()) {
+            disk.delete(Segment.indexName(first));
+            disk.force();
+        }
         disk.rename(temporary, Segment.name(first));
-        segments.add(new Segment(first, disk.open(Segment.name(first)), index), false);
+        return new Segment(first, disk.open(Segment.name(first)), index);
     }
 
     /** Deletes the temporary file, if it exists. */

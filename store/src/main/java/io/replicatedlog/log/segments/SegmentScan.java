@@ -1,6 +1,7 @@
 package io.replicatedlog.log.segments;
 
 import io.replicatedlog.log.CorruptRecordException;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.disk.DiskFile;
 import java.io.IOException;
@@ -77,7 +78,7 @@ final class SegmentScan {
      * @param epoch of that record
      */
     void replace(int bytes, long epoch) throws IOException {
-        index.add(bytes, epoch);
+        index.add(bytes, epoch, Entry.Kind.MESSAGE); // a repair keeps only the positions of this index
         scan();
     }
 
@@ -150,6 +151,6 @@ final class SegmentScan {
         if (tip.end() > first && epoch < index.epochAt(tip.end() - 1)) {
             throw new CorruptRecordException("the epoch decreases at offset " + tip.end());
         }
-        index.add(bytes, epoch);
+        index.add(bytes, epoch, records.kind(tip.size()));
     }
 }

@@ -2,12 +2,15 @@ package io.replicatedlog.log.segments;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.log.ErasePlan;
+import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Holds;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -35,7 +38,7 @@ import java.util.logging.Logger;
  * append                    -                  throughout         shared, briefly
  * force                     throughout         before and after   -
  * trim                      throughout         for some steps     exclusive, briefly
- * erase                     at the end         before and after   exclusive, briefly
+ * erase, for each file      at the end         before and after   exclusive, briefly
  * repair                    before and after   before and after   exclusive, briefly
  * truncate, reset, reopen   throughout         throughout         exclusive, briefly
  * </pre>
@@ -47,6 +50,12 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(SegmentedLog.class.getName());
 
     private static final String MARKER_FAILED = "Cannot write the marker of the durable offset";
+
+    /** A rewrite stops the appends only while it copies about this much. */
+    private static final int LAST_COPY_BYTES = 256 * 1024;
+
+    /** The number of times that a rewrite copies new entries without stopping the appends. */
+    private static final int CATCH_UPS = 5;
 
     private final Disk disk;
     private final Limits limits;
@@ -80,6 +89,8 @@ public final class SegmentedLog implements Log, AutoCloseable {
      * is raised after a force, and lowered before a truncation. Forcing the marker needs no lock.
      */
     private final DurableMarker marker;
+
+    private final ErasedMarker erased;
 
     /** The greatest append boundary up to the end; at least the start. */
     private long boundary;
@@ -135,6 +146,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
         this.failure = new FailureLatch(disk);
         this.diskSpace = new DiskSpace(disk, limits.reserveBytes());
         try {
+            this.erased = new ErasedMarker(disk);
             this.marker = new DurableMarker(disk);
             open();
         } catch (NoSpaceException e) {
@@ -480,6 +492,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
      * is not too high, because entries from the new start are removed before it is stored.
      */
     private void reset(Start next) throws IOException, DamagedRecordException {
+        erased.forget();
         long kept = Math.max(view.start(), Math.min(next.offset(), view.end()));
         boolean isHigher = next.offset() >= view.start();
         durable = new Prefix(Math.min(durable.end(), next.offset()), Math.min(durable.boundary(), next.offset()));
@@ -587,55 +600,110 @@ public final class SegmentedLog implements Log, AutoCloseable {
      */
     private void compact(Segments segments) throws IOException {
         long start = segments.start().offset();
-        SegmentRewrite rewrite = new SegmentRewrite(disk, SegmentRewrite.COMPACTING, segments.of(start), start);
+        SegmentRewrite rewrite =
+                new SegmentRewrite(disk, SegmentRewrite.COMPACTING, segments.of(start), start, new Erasures());
         try {
-            rewrite.copy();
+            rewrite.copy(bytes -> {});
         } catch (IOException | DamagedRecordException e) {
             rewrite.discard();
             return;
         }
-        rewrite.install(segments);
+        segments.add(rewrite.install(), false);
+    }
+
+    @Override
+    public long[] erasures(long from, long until) {
+        return view.erasures(from, until);
+    }
+
+    @Override
+    public long erasedUntil() {
+        return erased.until();
     }
 
     /**
-     * Removes from the disk what is trimmed, but shares a file with other entries. Does nothing while the disk lacks the
-     * space for a copy of that file, or the storage has failed. One thread at a time may call this.
+     * {@inheritDoc}
      *
-     * @return the number of bytes that were copied
+     * <p>Rewrites one file after the other, and so needs the space for one copy.
      */
-    public long erase() {
+    @Override
+    public ErasePlan.Result erase(ErasePlan plan) {
+        long[] copied = {0};
         try {
             disk.delete(SegmentRewrite.ERASING); // of a process that was killed
-            long start;
-            long changes;
-            Segment old;
-            synchronized (appending) {
-                start = view.start();
-                if (failure.get() != null || view.segments().of(start).first() == start) {
-                    return 0;
+            long next = view.start();
+            do {
+                if (!rewriteIfNeeded(next, plan, bytes -> copied[0] += bytes)) {
+                    return new ErasePlan.Result(copied[0], false);
                 }
-                old = view.segments().of(start);
-                if (disk.usableBytes() < 2 * limits.reserveBytes() + old.size()) {
-                    return 0;
+                synchronized (appending) {
+                    failure.check();
+                    next = view.start() > next ? view.start() : view.segments().firstAfter(next);
                 }
-                if (old.equals(view.segments().active())) {
-                    view.segments().roll(); // the copy would miss later appends
-                }
-                changes = view.changes();
-            }
-            SegmentRewrite rewrite = new SegmentRewrite(disk, SegmentRewrite.ERASING, old, start);
-            try {
-                rewrite.copy(); // without a lock, so appends and forces continue
-                installIfCurrent(rewrite, old, changes);
-                return rewrite.sizeInBytes();
-            } finally {
-                rewrite.discard();
-            }
-        } catch (IOException | DamagedRecordException | IndexOutOfBoundsException | StorageException e) {
+            } while (next < plan.until());
+            return new ErasePlan.Result(copied[0], markErased(plan));
+        } catch (DamagedRecordException e) {
+            reportIfDamaged(e.offset());
+        } catch (IOException | IndexOutOfBoundsException | StorageException e) {
             // The segment was trimmed or truncated meanwhile, or other reads and writes report the failure.
-            LOG.log(FINE, "Trimmed entries are not erased yet", e);
-            return 0;
+            LOG.log(FINE, "A segment is not rewritten yet", e);
         }
+        return new ErasePlan.Result(copied[0], false);
+    }
+
+    /** A rewrite reads without a lock, so a truncation can look like damage. A normal read knows the difference. */
+    private void reportIfDamaged(long offset) {
+        try {
+            read(Math.max(offset, view.start()), 1, 1);
+        } catch (StorageException | TrimmedException e) {
+            LOG.log(FINE, "A segment is not rewritten before its repair", e);
+        }
+    }
+
+    /**
+     * Rewrites the segment of an offset if it has trimmed entries or selected messages.
+     *
+     * @return false if the disk is too full, or the log has changed so that the plan must be repeated
+     */
+    private boolean rewriteIfNeeded(long offset, ErasePlan plan, IntConsumer copied)
+            throws IOException, DamagedRecordException {
+        Segment old;
+        SegmentRewrite rewrite;
+        long changes;
+        synchronized (appending) {
+            failure.check();
+            if (incarnation != plan.incarnation()) {
+                return false;
+            }
+            long start = view.start();
+            old = view.segments().of(Math.max(offset, start));
+            if (old.end() == start && old.equals(view.segments().active())) {
+                view.segments().rollIfUsed(); // the trim had no space for that
+            }
+            rewrite = new SegmentRewrite(disk, SegmentRewrite.ERASING, old, start, plan.erasures());
+            changes = view.changes();
+        }
+        if (!rewrite.isNeeded(plan)) {
+            return true;
+        }
+        if (disk.usableBytes() < 2 * limits.reserveBytes() + old.size()) {
+            return false;
+        }
+        try {
+            // Without a lock, so appends and forces continue.
+            rewrite.copy(plan.pace());
+            for (int i = 0; i < CATCH_UPS && rewrite.missingBytes() > LAST_COPY_BYTES; i++) {
+                rewrite.copy(bytes -> {});
+            }
+            if (!installIfCurrent(rewrite, old, changes)) {
+                return false;
+            }
+        } finally {
+            rewrite.discard();
+        }
+        old.close(); // without a lock, because this frees the space of the file
+        copied.accept(rewrite.sizeInBytes());
+        return true;
     }
 
     /**
@@ -643,19 +711,43 @@ public final class SegmentedLog implements Log, AutoCloseable {
      *
      * @param changes of the view before the copy
      */
-    private void installIfCurrent(SegmentRewrite rewrite, Segment old, long changes) {
+    private boolean installIfCurrent(SegmentRewrite rewrite, Segment old, long changes)
+            throws IOException, DamagedRecordException {
         synchronized (forcing) {
             synchronized (appending) {
                 Segments segments = view.segments();
-                if (failure.get() == null && view.changes() == changes && segments.contains(old)) {
-                    failure.attempt("Cannot erase trimmed entries", () -> {
-                        if (rewrite.sizeInBytes() > 0) { // otherwise the next segment has the same name
-                            rewrite.install(segments);
-                        }
-                        segments.delete(view.trim(segments.start()));
-                    });
+                if (failure.get() != null || view.changes() != changes || !segments.contains(old)) {
+                    return false;
                 }
+                if (rewrite.missingBytes() > 0) {
+                    rewrite.copy(bytes -> {});
+                }
+                failure.attempt("Cannot replace " + old.locate(disk), () -> {
+                    if (rewrite.sizeInBytes() > 0) { // otherwise the next segment has the same name
+                        boolean wasSealed = segments.isSealed(old);
+                        Segment copy = rewrite.install();
+                        view.replace(copy);
+                        if (wasSealed) {
+                            segments.seal(copy);
+                        }
+                    }
+                    segments.delete(view.trim(segments.start()));
+                });
+                sizeInBytes = segments.sizeInBytes(segments.bytesBefore(view.start()));
+                diskSpace.queryAgain();
+                return true;
             }
+        }
+    }
+
+    /** @return false if a repair or a reset may have brought messages back meanwhile */
+    private boolean markErased(ErasePlan plan) throws IOException {
+        synchronized (forcing) {
+            boolean isSameLog = failure.get() == null && incarnation == plan.incarnation();
+            if (isSameLog) {
+                erased.raise(plan.until());
+            }
+            return isSameLog;
         }
     }
 
@@ -702,6 +794,9 @@ public final class SegmentedLog implements Log, AutoCloseable {
                 compact(opened);
             }
             opened.delete(opened.trim(start));
+            if (opened.end() < erased.until()) {
+                erased.forget(); // the lost entries may come back from a node that has not erased them yet
+            }
             opened.writeAgain(noted.orElse(0));
             opened.pendingForce().force();
 
@@ -892,6 +987,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private void install(Repair repair, StorageException found) {
         try {
             OptionalLong known = knownEnd();
+            erased.forget(); // the other node may not have erased its entries yet
             notices.add(repair.install());
             load(known);
         } catch (IOException e) {

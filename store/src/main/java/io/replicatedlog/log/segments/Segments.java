@@ -6,8 +6,10 @@ import io.replicatedlog.log.disk.DiskFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 
 /**
  * The segments of an open log, as files on a disk. Appends go to the last one, the active segment. An earlier segment
@@ -44,7 +46,7 @@ final class Segments {
         return start;
     }
 
-    /** Adds a segment at the end. */
+    /** Adds a segment at the end, or in the place of the one with the same first offset. */
     void add(Segment segment, boolean isSealed) {
         segments.put(segment.first(), segment);
         if (!isSealed) {
@@ -89,6 +91,24 @@ final class Segments {
 
     boolean contains(Segment segment) {
         return segments.get(segment.first()) == segment;
+    }
+
+    boolean isSealed(Segment segment) {
+        return !unsealed.containsKey(segment.first());
+    }
+
+    /** The first offset of the next segment; the highest number if there is none. */
+    long firstAfter(long offset) {
+        return Objects.requireNonNullElse(segments.higherKey(offset), Long.MAX_VALUE);
+    }
+
+    /** The offsets of the erasures in {@code [from, until)}. */
+    long[] erasures(long from, long until) {
+        LongStream.Builder found = LongStream.builder();
+        for (long next = from; next < until; next = firstAfter(next)) {
+            of(next).index().erasures(next, until, found);
+        }
+        return found.build().toArray();
     }
 
     /** Starts the next segment without forcing it; the next {@link #pendingForce} includes it. */
@@ -158,7 +178,7 @@ final class Segments {
     }
 
     /** Writes the index file, which only saves time at the next start: if the disk is full, a later force writes it. */
-    private void seal(Segment segment) throws IOException {
+    void seal(Segment segment) throws IOException {
         try {
             disk.replace(Segment.indexName(segment.first()), segment.index().encode());
         } catch (NoSpaceException e) {

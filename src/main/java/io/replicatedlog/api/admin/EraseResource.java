@@ -1,0 +1,174 @@
+package io.replicatedlog.api.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.erasure.ErasureRequests.Cause;
+import io.replicatedlog.erasure.ErasureRequests.Committed;
+import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.JsonBody;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Query;
+import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.StreamName;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.NodeThreads;
+import jakarta.annotation.security.RolesAllowed;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.json.bind.annotation.JsonbPropertyOrder;
+import jakarta.json.stream.JsonParser;
+import jakarta.json.stream.JsonParser.Event;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** {@code POST /api/v1/erase}: erases streams or one entry. Any node accepts the request and forwards it to the primary. */
+@Path("/v1/erase")
+@ApplicationScoped
+@RolesAllowed(Rights.ADMIN)
+public class EraseResource {
+
+    private static final String PATH = "/api/v1/erase";
+    private static final int MAX_REASON_BYTES = 1_000;
+
+    private static final String STREAMS = "streams";
+    private static final String UNTIL = "until";
+    private static final String OFFSET = "offset";
+    private static final String REASON = "reason";
+
+    @Inject
+    private ReplicatedLogNode node;
+
+    @Inject
+    private ClientAccess access;
+
+    @Inject
+    private RequestBodies bodies;
+
+    @Inject
+    private PrimaryClient toPrimary;
+
+    @Inject
+    private Shutdown shutdown;
+
+    /** Runs the search for a selected message, which may read much of the log. */
+    @Inject
+    private NodeThreads threads;
+
+    /**
+     * @param offset of the erasure itself
+     * @param before only entries below this offset are erased
+     * @param keptFiles of the primary, which no erasure changes
+     */
+    @JsonbPropertyOrder({OFFSET, "timestamp", "before", "keptFiles"})
+    public record ErasureDocument(long offset, long timestamp, long before, List<String> keptFiles) {}
+
+    @POST
+    @Consumes(MediaType.APPLICATION_JSON)
+    public CompletionStage<Response> erase(
+            @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
+        PrimaryClient.Request request = PrimaryClient.Request.of(headers);
+        String writer = access.permit(http).caller().name();
+        return bodies.read(body, bytes -> bytes)
+                .thenCompose(bytes -> {
+                    Supplier<CompletionStage<Committed>> erasure = decode(bytes, writer);
+                    return shutdown.unlessStopped(toPrimary.send(
+                            request,
+                            "POST",
+                            PATH,
+                            bytes,
+                            () -> CompletableFuture.supplyAsync(erasure, threads)
+                                    .thenCompose(committed -> committed)
+                                    .thenApply(this::answer)));
+                })
+                .exceptionally(ProblemMapper::answer);
+    }
+
+    private Response answer(Committed done) {
+        ErasureDocument document = new ErasureDocument(
+                done.offset(),
+                done.timestamp(),
+                done.erasure().before(),
+                node.storage().keptFiles());
+        return Response.ok(document, MediaType.APPLICATION_JSON_TYPE).build();
+    }
+
+    /** @return appends the erasure */
+    private Supplier<CompletionStage<Committed>> decode(byte[] body, String writer) {
+        Map<String, String> members = new HashMap<>();
+        JsonBody.parse(body, (name, value, parser) -> members.put(name, member(name, value, parser)));
+        if (members.containsKey(STREAMS) == members.containsKey(OFFSET)
+                || members.containsKey(OFFSET) && members.containsKey(UNTIL)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "Send either \"streams\", such as \"customer-17\" or \"mail-*\", optionally with \"until\", or one \"offset\"");
+        }
+        Cause cause = new Cause(members.getOrDefault(REASON, ""), writer);
+        if (members.containsKey(OFFSET)) {
+            long offset = Query.number(OFFSET, members.get(OFFSET), 0, 0, Query.MAX_OFFSET);
+            return () -> node.erasures().eraseEntry(offset, cause);
+        }
+        String streams = members.get(STREAMS);
+        if (!Erasure.isSelection(streams)) {
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_STREAM,
+                    "\"streams\" must be a name, or a prefix that is not empty with * behind it; a name has "
+                            + StreamName.ALLOWED);
+        }
+        Optional<Instant> until = Optional.ofNullable(members.get(UNTIL)).map(EraseResource::pastTime);
+        return () -> node.erasures().eraseStreams(streams, until, cause);
+    }
+
+    private static String member(String name, Event value, JsonParser parser) {
+        if (!List.of(STREAMS, UNTIL, OFFSET, REASON).contains(name)) {
+            throw BadRequestProblem.unread(
+                    name, "the body has \"streams\" and \"until\", or \"offset\", and \"reason\"");
+        }
+        boolean isOffset = OFFSET.equals(name);
+        if (value != (isOffset ? Event.VALUE_NUMBER : Event.VALUE_STRING)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, '"' + name + "\" must be a JSON " + (isOffset ? "number" : "string"));
+        }
+        String text = parser.getString();
+        if (REASON.equals(name)
+                && (!UTF_8.newEncoder().canEncode(text) || text.getBytes(UTF_8).length > MAX_REASON_BYTES)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "\"reason\" must be text of at most " + MAX_REASON_BYTES + " bytes in UTF-8");
+        }
+        return text;
+    }
+
+    private static Instant pastTime(String text) {
+        long timeMs = Query.timeMs(UNTIL, text, 0);
+        long nowMs = Clock.SYSTEM.wallClockMs();
+        if (timeMs > nowMs) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "\"until\" is in the future: this node's clock is at " + Instant.ofEpochMilli(nowMs)
+                            + ". Leave it out to erase all entries so far");
+        }
+        return Instant.ofEpochMilli(timeMs);
+    }
+}

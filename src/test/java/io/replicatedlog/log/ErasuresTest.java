@@ -1,0 +1,69 @@
+package io.replicatedlog.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ErasuresTest {
+
+    private final Log log = new InMemoryLog(100_000);
+
+    @ParameterizedTest
+    @CsvSource({
+        "customer-1, customer-1, true",
+        "customer-1, customer-17, false",
+        "customer-1*, customer-17, true",
+        "customer-1*, customer-, false",
+        "c*, '', false",
+        "c*, consumer:billing, false",
+        "consumer:*, consumer:billing, true",
+        "log:*, log:erasures, true"
+    })
+    void shouldEraseOnlyEarlierMessagesOfItsStreamsAndNoErasure(String streams, String stream, boolean isErased) {
+        SampleErasures.append(log, stream, "earlier");
+        SampleErasures.erase(log, Erasure.ofEntry(99));
+        SampleErasures.erase(log, new Erasure(streams, 99));
+        SampleErasures.append(log, stream, "later");
+
+        assertThat(log.erase(ErasePlan.ofAll(log)).isComplete()).isTrue();
+
+        assertThat(SampleRecords.list(log))
+                .extracting(Entry::kind)
+                .containsExactly(
+                        isErased ? Entry.Kind.ERASED : Entry.Kind.MESSAGE,
+                        Entry.Kind.ERASURE,
+                        Entry.Kind.ERASURE,
+                        Entry.Kind.MESSAGE);
+    }
+
+    @Test
+    void shouldTakeNoMessageForAnErasure() {
+        SampleErasures.append(log, "customer-1", "kept");
+        SampleErasures.append(log, Erasure.STREAM, new Erasure("customer-1", 1).message(""));
+
+        log.erase(ErasePlan.ofAll(log));
+
+        assertThat(SampleRecords.messages(log)).startsWith("kept");
+    }
+
+    @Test
+    void shouldTakeAnErasedRecordForItsOriginalAndForNoOther() {
+        List.of("a", "b", "c").forEach(stream -> SampleErasures.append(log, stream, "message"));
+        Records original = log.read(0, 3, 1_000);
+        Erasures ofA = new Erasures();
+        ofA.add(new Erasure("a", 3));
+        Records erased = ofA.apply(original);
+        Log other = new InMemoryLog(100_000);
+        List.of("a", "b", "d").forEach(stream -> SampleErasures.append(other, stream, "message"));
+        Log foreign = new InMemoryLog(100_000);
+        List.of("x", "b", "c").forEach(stream -> SampleErasures.append(foreign, stream, "message"));
+
+        assertThat(List.of(erased.sameUntil(original), original.sameUntil(erased)))
+                .containsOnly(3L);
+        assertThat(erased.sameUntil(other.read(0, 3, 1_000))).isEqualTo(2);
+        assertThat(erased.sameUntil(foreign.read(0, 3, 1_000))).isZero();
+    }
+}

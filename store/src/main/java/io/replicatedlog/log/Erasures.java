@@ -1,0 +1,81 @@
+package io.replicatedlog.log;
+
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * Several erasures, which together decide about an entry in constant time. Thread-safe for one thread that adds and any number
+ * that ask.
+ */
+public final class Erasures {
+
+    /** By selection, as in {@link Erasure#streams}, the erasure that reaches furthest. */
+    private final Map<String, Erasure> byStreams = new ConcurrentHashMap<>();
+
+    private final Set<Integer> prefixLengths = new CopyOnWriteArraySet<>();
+    private final Set<Long> offsets = ConcurrentHashMap.newKeySet();
+
+    /** No entry at or after this offset is selected. */
+    private volatile long before;
+
+    /** Adds the erasures that a log has in {@code [from, until)}. */
+    public Erasures addFrom(Log log, long from, long until) {
+        for (long offset : log.erasures(from, until)) {
+            Erasure.at(log, offset).ifPresent(this::add);
+        }
+        return this;
+    }
+
+    public void add(Erasure erasure) {
+        if (erasure.isOfOneEntry()) {
+            offsets.add(erasure.before() - 1);
+        } else {
+            byStreams.merge(
+                    erasure.streams(), erasure, BinaryOperator.maxBy(Comparator.comparingLong(Erasure::before)));
+            erasure.prefix().ifPresent(prefix -> prefixLengths.add(prefix.length()));
+        }
+        before = Math.max(before, erasure.before());
+    }
+
+    /** The erasures, without those that another one includes. */
+    public Stream<Erasure> all() {
+        return Stream.concat(byStreams.values().stream(), offsets.stream().map(Erasure::ofEntry));
+    }
+
+    /** As {@link Erasure#selects}, for any of the erasures. */
+    public boolean select(long offset, String stream) {
+        if (offsets.contains(offset) || selects(stream, offset, stream)) {
+            return true;
+        }
+        for (int length : prefixLengths) {
+            if (length <= stream.length() && selects(stream.substring(0, length) + '*', offset, stream)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean selects(String selection, long offset, String stream) {
+        Erasure erasure = byStreams.get(selection);
+        return erasure != null && erasure.selects(offset, stream);
+    }
+
+    /** The records with the selected messages erased; the same object if none of them changes. */
+    public Records apply(Records records) {
+        Records.Edit edit = null;
+        for (long offset = records.first(); offset < Math.min(records.end(), before); offset++) {
+            if (select(offset, Objects.requireNonNullElse(records.streamAt(offset), ""))
+                    && records.kindAt(offset) == Entry.Kind.MESSAGE) {
+                edit = edit == null ? records.new Edit() : edit;
+                edit.replace(records.headerAt(offset).erased());
+            }
+        }
+        return edit == null ? records : edit.finish();
+    }
+}
