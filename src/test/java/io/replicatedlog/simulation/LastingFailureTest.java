@@ -1,5 +1,8 @@
 package io.replicatedlog.simulation;
 
+import io.replicatedlog.erasure.ErasureRequests;
+import io.replicatedlog.log.disk.SimulatedDisk;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.protocol.CertificateWatch;
@@ -26,8 +29,8 @@ class LastingFailureTest {
     private static final long MINUTE_MS = 60_000;
     private static final long HOUR_MS = 60 * MINUTE_MS;
 
-    /** An hour without a failure writes 320 kB, reads 6 MB and runs 250,000 tasks. */
-    private static final Limits USUAL = new Limits(100, 400_000, MINUTE_MS);
+    /** An hour without a failure writes 460 kB, with the rewrites after trims. It reads 6 MB and runs 250,000 tasks. */
+    private static final Limits USUAL = new Limits(100, 540_000, MINUTE_MS);
 
     private static final long MAX_READ_BYTES = 10_000_000;
     private static final long MAX_TASKS = 320_000;
@@ -63,7 +66,7 @@ class LastingFailureTest {
                 new Row(
                         "each new index of streams is damaged",
                         "is built again from the log",
-                        new Limits(150, 400_000, 16 * MINUTE_MS),
+                        new Limits(150, 540_000, 16 * MINUTE_MS),
                         cluster -> cluster.secondary.streamIndex().setAlwaysDamaged(true)),
                 new Row("the primary's disk is full, under retention", "Retention cannot trim", cluster -> {
                     cluster.primary.disk.files().needRoomToReplace();
@@ -76,13 +79,18 @@ class LastingFailureTest {
                 new Row(
                         "forces fail, so the storage cannot be reopened",
                         "Storage has failed",
-                        new Limits(100, 400_000, 3 * MINUTE_MS),
+                        new Limits(100, 540_000, 3 * MINUTE_MS),
                         cluster -> cluster.secondary.disk.failForces()),
                 new Row(
                         "the storage fails again after each reopening",
                         "Storage works again",
-                        new Limits(600, 400_000, 3 * MINUTE_MS),
+                        new Limits(600, 540_000, 3 * MINUTE_MS),
                         cluster -> cluster.whileFailing(250, () -> failUnlessFailed(cluster.secondary))),
+                new Row("a disk has no room to apply an erasure", "still in this node's files", cluster -> {
+                    SimulatedDisk files = cluster.secondary.disk.files();
+                    files.reserve(files.usableBytes() - 4_000);
+                    cluster.primary.process().erasures().eraseEntry(cluster.primary.committed() - 1, new ErasureRequests.Cause("", ""));
+                }),
                 new Row("a disk hangs", "paused: no heartbeat", cluster -> cluster.secondary.disk.hang(HOUR_MS)),
                 new Row("a repair has no source", "The damage is not repaired yet", cluster -> {
                     cluster.primary.kill();
@@ -92,7 +100,7 @@ class LastingFailureTest {
                 new Row(
                         "a repair cannot force its copy",
                         "The damage is not repaired yet",
-                        new Limits(100, 400_000, 11 * MINUTE_MS),
+                        new Limits(100, 540_000, 11 * MINUTE_MS),
                         cluster -> {
                             cluster.secondary.disk.failForces();
                             cluster.damage(cluster.secondary);
@@ -100,7 +108,7 @@ class LastingFailureTest {
                 new Row(
                         "a disk damages each repaired file",
                         "is whole again",
-                        new Limits(1_200, 600_000, 11 * MINUTE_MS),
+                        new Limits(1_200, 740_000, 11 * MINUTE_MS),
                         cluster -> cluster.whileFailing(1_000, () -> cluster.damage(cluster.secondary))),
                 new Row("a secondary is down", "is UNHEALTHY", cluster -> cluster.secondary.kill()),
                 new Row(
@@ -123,7 +131,7 @@ class LastingFailureTest {
                 new Row(
                         "each election lacks the vote of a member whose disk hangs",
                         "votes missing",
-                        new Limits(100, 1_000_000, MINUTE_MS),
+                        new Limits(100, 1_140_000, MINUTE_MS),
                         cluster -> {
                             cluster.primary.kill();
                             cluster.other.disk.hang(HOUR_MS);
