@@ -1,5 +1,6 @@
 package io.replicatedlog.access;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.replicatedlog.runtime.AccessFiles;
@@ -8,14 +9,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The names and token ids in {@value #SETTING}, which is read again and again. Thread-safe. */
@@ -31,6 +31,12 @@ public final class Revocations {
 
     private static final int MAX_BYTES = 8 << 20;
 
+    private static final String NOT_UTF_8 = "not valid UTF-8, perhaps UTF-16 or Latin-1; save it as UTF-8";
+
+    /** Spaces of all kinds, and characters without a width, such as a byte-order mark. */
+    private static final Pattern INVISIBLE_ENDS =
+            Pattern.compile("^[\\s\\p{Z}\\p{Cf}]+|(?<![\\s\\p{Z}\\p{Cf}])[\\s\\p{Z}\\p{Cf}]++$");
+
     private static final Logger LOG = Logger.getLogger(Revocations.class.getName());
 
     /**
@@ -43,7 +49,9 @@ public final class Revocations {
     private Set<String> lastRead;
 
     private byte[] lastBytes = {};
-    private boolean isFailing;
+
+    /** The cause of the last failure; empty after a success. */
+    private String failure = "";
 
     private Revocations(Set<String> first) {
         revoked = first;
@@ -87,16 +95,16 @@ public final class Revocations {
                 revoked = Stream.concat(before.stream(), lastRead.stream()).collect(toUnmodifiableSet());
                 LOG.info("Read the changed list of revoked tokens from " + file);
             }
-            if (isFailing) {
+            if (!failure.isEmpty()) {
                 LOG.info("The list of revoked tokens can be read again: " + file);
             }
-            isFailing = false;
+            failure = "";
         } catch (IOException e) {
-            if (!isFailing) {
+            if (!failure.equals(AccessFiles.reason(e))) {
                 LOG.warning("Cannot read the list of revoked tokens from " + file + " (" + AccessFiles.reason(e)
                         + "); the last list stays in effect");
             }
-            isFailing = true;
+            failure = AccessFiles.reason(e);
         }
     }
 
@@ -116,7 +124,6 @@ public final class Revocations {
     /** A name can contain {@code #}, so a line counts both with and without its comment. */
     private static Set<String> entries(byte[] bytes) throws IOException {
         return text(bytes)
-                .replace("\uFEFF", "")
                 .lines()
                 .flatMap(line -> Stream.of(line, line.split("\\s#", 2)[0]))
                 .map(Revocations::canonical)
@@ -124,26 +131,25 @@ public final class Revocations {
                 .collect(toUnmodifiableSet());
     }
 
+    /** UTF-16 is refused: a line that a shell appends to such a file would be misread, and revoke nothing. */
     private static String text(byte[] bytes) throws IOException {
-        int mark = bytes.length < 2 ? 0 : ByteBuffer.wrap(bytes).getChar();
-        Charset encoding = mark == 0xFEFF || mark == 0xFFFE ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
         try {
-            String text = encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             if (text.indexOf(0) >= 0) {
-                throw new IOException("it has zero bytes; save it as UTF-8");
+                throw new IOException(NOT_UTF_8);
             }
             return text;
         } catch (CharacterCodingException e) {
-            throw new IOException("not valid " + encoding, e);
+            throw new IOException(NOT_UTF_8, e);
         }
     }
 
-    /** An accented letter has two forms in Unicode, and an operator cannot see the difference. */
+    /** Removes the differences that an operator cannot see: at the ends, and between the two forms of an accented letter. */
     private static String canonical(String name) {
         String text = name.strip();
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) > Byte.MAX_VALUE) {
-                return Normalizer.normalize(text.replace("\uFEFF", ""), Normalizer.Form.NFC);
+                return Normalizer.normalize(INVISIBLE_ENDS.matcher(text).replaceAll(""), Normalizer.Form.NFC);
             }
         }
         return text;

@@ -8,7 +8,6 @@ import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.runtime.ManualTime;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RevocationsTest {
 
@@ -35,10 +34,18 @@ class RevocationsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,''", "UTF-8,\uFEFF", "UTF-16LE,\uFEFF", "UTF-16BE,\uFEFF"})
-    void shouldReadNamesAndIdsAsEditorsWriteThem(String encoding, String mark) throws IOException {
-        String text = "orders \r\n\r\n# since May\r\n id-17 # leaked\rJu\u0308rgen\nteam #1";
-        Files.write(file, ((mark.isEmpty() ? "" : "\uFEFF") + text).getBytes(Charset.forName(encoding)));
+    @ValueSource(strings = {"UTF-16", "UTF-16LE", "ISO-8859-1"})
+    void shouldRefuseAnotherEncoding(String encoding) throws IOException {
+        Files.write(file, "J\u00fcrgen\n".getBytes(Charset.forName(encoding)));
+
+        assertThatThrownBy(() -> Revocations.read(file))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("save it as UTF-8");
+    }
+
+    @Test
+    void shouldReadNamesAndIdsAsEditorsWriteThem() throws IOException {
+        Files.writeString(file, "\uFEFForders\u00A0 \r\n\r\n# since May\r\n id-17 # leaked\rJu\u0308rgen\nteam #1");
 
         Revocations revoked = Revocations.read(file);
 
@@ -70,15 +77,10 @@ class RevocationsTest {
         try (LogLines lines = new LogLines(Revocations.class)) {
             Files.delete(file);
             time.advance(60_000);
-            Files.write(file, "J\u00fcrgen".getBytes(StandardCharsets.ISO_8859_1));
-            time.advance(60_000);
 
             assertThat(revoked.has(caller("orders", ""))).isTrue();
             assertThat(lines.at(Level.WARNING)).singleElement().asString().contains("no such file");
         }
-        assertThatThrownBy(() -> Revocations.read(file))
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("not valid UTF-8");
     }
 
     private static Caller caller(String name, String id) {
