@@ -75,8 +75,8 @@ public final class ClusterDocuments {
             long durable,
             String failure,
             Boolean full,
-            int pendingErasures,
-            long erasedBefore,
+            Integer pendingErasures,
+            Long erasedBefore,
             List<String> keptFiles) {}
 
     /** The number of healthy nodes, and the number that appends require. */
