@@ -39,6 +39,7 @@
     <reactive-streams-operators.version>3.0.1</reactive-streams-operators.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.3</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>

@@ -522,6 +522,11 @@
                       <arg line="package replicated-log --include=minify"/>
                       <arg value="--archive=${work}/minified.zip"/>
                     </exec>
+                    <!-- A library's signature does not hold in another jar. -->
+                    <unzip dest="${work}/libraries">
+                      <fileset dir="${commands}/lib"/>
+                      <patternset excludes="**/module-info.class META-INF/MANIFEST.MF META-INF/versions/** META-INF/services/java.security.Provider META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
+                    </unzip>
                     <jar destfile="${jar}" duplicate="preserve">
                       <manifest>
                         <attribute name="Main-Class" value="io.replicatedlog.cli.Main"/>
@@ -529,16 +534,7 @@
                       <fileset dir="${commands}/classes" includes="io/replicatedlog/cli/**"/>
                       <fileset dir="../clients/java/target/classes" includes="io/**"/>
                       <fileset dir="../store/target/classes" includes="io/**"/>
-                      <restrict>
-                        <archives>
-                          <zips>
-                            <fileset dir="${commands}/lib"/>
-                          </zips>
-                        </archives>
-                        <not>
-                          <name regex="module-info\.class|MANIFEST\.MF"/>
-                        </not>
-                      </restrict>
+                      <fileset dir="${work}/libraries"/>
                       <zipfileset src="${work}/minified.zip" includes="wlp/**" excludes="wlp/usr/**"/>
                       <zipfileset dir="${source.folder}/main/liberty/config" prefix="${server}"/>
                       <zipfileset dir="${source.folder}/main/runnable" prefix="${server}/configDropins/overrides"/>

@@ -33,6 +33,20 @@ store() { absolute "$1" "$node_output" "$SERVER_CONFIG_DIR/resources/security" "
 [ -z "${LOG_DIR-}" ] || LOG_DIR=$(absolute "$LOG_DIR")
 [ -z "${TLS_KEY_STORE-}" ] || TLS_KEY_STORE=$(store "$TLS_KEY_STORE")
 [ -z "${TLS_TRUST_STORE-}" ] || TLS_TRUST_STORE=$(store "$TLS_TRUST_STORE")
+if [ -n "${TLS_CERTIFICATE_FILE-}" ]; then
+  TLS_CERTIFICATE_FILE=$(absolute "$TLS_CERTIFICATE_FILE")
+  [ -z "${TLS_KEY_FILE-}" ] || TLS_KEY_FILE=$(absolute "$TLS_KEY_FILE")
+  [ -z "${TLS_AUTHORITIES_FILE-}" ] || TLS_AUTHORITIES_FILE=$(absolute "$TLS_AUTHORITIES_FILE")
+  # The application converts the PEM files into these stores (PemStores). The directory protects them, not the password.
+  export CONVERTED_STORES="$node_output/tls" KEY_STORE_TRIGGER=mbean TLS_KEY_STORE_PASSWORD=unused
+  export TLS_KEY_STORE="$CONVERTED_STORES/node.p12" TLS_TRUST_STORE="$CONVERTED_STORES/trust.p12"
+  mkdir -p "$CONVERTED_STORES" && chmod 700 "$CONVERTED_STORES"
+  # The server opens its port only if the stores exist before the application starts. These bytes are an empty PKCS12 file.
+  for converted in "$TLS_KEY_STORE" "$TLS_TRUST_STORE"; do
+    [ -s "$converted" ] ||
+      printf '\060\026\002\001\003\060\021\006\011\052\206\110\206\367\015\001\007\001\240\004\004\002\060\000' >"$converted"
+  done
+fi
 [ -z "${MP_JWT_VERIFY_PUBLICKEY_LOCATION-}" ] ||
   MP_JWT_VERIFY_PUBLICKEY_LOCATION=$(absolute "$MP_JWT_VERIFY_PUBLICKEY_LOCATION" "$node_output")
 [ -z "${REPLICATEDLOG_REVOKED_FILE-}" ] ||

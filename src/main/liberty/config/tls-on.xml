@@ -7,10 +7,11 @@
 
   <variable name="replicatedlog.tls" value="on"/>
 
-  <!-- PKCS12 files, such as cert-manager makes them. -->
+  <!-- PKCS12 files. With PEM files, launch.sh sets the last three variables. -->
   <variable name="HTTPS_PORT" defaultValue="8443"/>
   <variable name="TLS_KEY_STORE" defaultValue="${server.config.dir}/resources/security/keystore.p12"/>
   <variable name="TLS_TRUST_STORE" defaultValue="${server.config.dir}/resources/security/truststore.p12"/>
+  <variable name="KEY_STORE_TRIGGER" defaultValue="polled"/>
 
   <httpEndpoint id="defaultHttpEndpoint" httpsPort="${HTTPS_PORT}"/>
 
@@ -23,7 +24,7 @@
        sslProtocol="TLSv1.3,TLSv1.2" verifyHostname="true"/>
   <!-- Not named defaultKeyStore: the server would replace a missing file by a certificate that no caller trusts. -->
   <keyStore id="nodeKeyStore" location="${TLS_KEY_STORE}" password="${TLS_KEY_STORE_PASSWORD}" type="PKCS12"
-            readOnly="true" updateTrigger="polled" pollingRate="2s"/>
+            readOnly="true" updateTrigger="${KEY_STORE_TRIGGER}" pollingRate="2s"/>
   <keyStore id="trustStore" location="${TLS_TRUST_STORE}" password="${TLS_KEY_STORE_PASSWORD}" type="PKCS12"
-            readOnly="true" updateTrigger="polled" pollingRate="2s"/>
+            readOnly="true" updateTrigger="${KEY_STORE_TRIGGER}" pollingRate="2s"/>
 </server>

@@ -61,7 +61,14 @@ class DocumentsTest {
                         "monitoring",
                         "kube",
                         "scripts"),
-                Stream.of("cluster", "lab", "compose.yaml", "compose.tls.yaml", "pom.xml", "server/pom.xml")
+                Stream.of(
+                                "cluster",
+                                "lab",
+                                "compose.yaml",
+                                "compose.tls.yaml",
+                                "compose.secure.yaml",
+                                "pom.xml",
+                                "server/pom.xml")
                         .map(Path::of));
 
         assertThat(others)

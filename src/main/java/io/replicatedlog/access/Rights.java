@@ -1,5 +1,6 @@
 package io.replicatedlog.access;
 
+import io.replicatedlog.log.StreamName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class Rights {
             return true;
         }
         String[] parts = role.split(":", 2);
-        if (parts.length < 2 || !StreamSet.isPattern(parts[1])) {
+        if (parts.length < 2 || !StreamName.isPattern(parts[1])) {
             return false;
         }
         switch (parts[0]) {

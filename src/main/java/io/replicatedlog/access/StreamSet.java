@@ -1,6 +1,5 @@
 package io.replicatedlog.access;
 
-import io.replicatedlog.log.StreamName;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -26,10 +25,6 @@ final class StreamSet {
     private final NavigableSet<String> prefixes = new TreeSet<>();
 
     private final NavigableSet<String> consumerPrefixes = new TreeSet<>();
-
-    static boolean isPattern(String text) {
-        return text.endsWith("*") ? StreamName.isPrefix(withoutStar(text)) : StreamName.isValid(text);
-    }
 
     private static String withoutStar(String pattern) {
         return pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;

@@ -54,9 +54,9 @@ public final class CertificateWatch {
         }
         Instant end = ends.earliest();
         if (now.isAfter(end)) {
-            warn(now, "The TLS certificate expired at " + end + "; callers refuse this node. Replace TLS_KEY_STORE");
+            warn(now, "The TLS certificate expired at " + end + "; callers refuse this node. Renew the certificate");
         } else if (now.plus(NOTICE).isAfter(end)) {
-            warn(now, "The TLS certificate expires at " + end + "; replace TLS_KEY_STORE before then");
+            warn(now, "The TLS certificate expires at " + end + "; renew it before then");
         }
     }
 

@@ -51,8 +51,15 @@ public final class TlsStores {
      */
     public record Ends(Instant own, Instant earliest) {}
 
-    /** @throws ConfigurationException if the key store cannot be used */
+    /**
+     * Takes in renewed PEM files, and reads the key store.
+     *
+     * @throws ConfigurationException if one of these files cannot be used
+     */
     public Ends certificateEnds() {
+        if (settings.get(PemStores.CERTIFICATE).isPresent()) {
+            new PemStores(settings, password()).update();
+        }
         return read(KEYS, "a PKCS12 file with a private key and its certificate", store -> {
             List<Instant> own = new ArrayList<>();
             List<Instant> all = new ArrayList<>();

@@ -53,15 +53,19 @@ class KustomizationTest {
     private static final Path COMPLETE = MONITORED.resolveSibling("complete");
     private static final Path RESTORING = MONITORED.resolveSibling("restoring");
     private static final Path RESTORE = OVERLAYS.resolve("restore");
+    private static final Path SECURE = OVERLAYS.resolve("secure");
     private static final String NAME = "app.kubernetes.io/name";
     private static final int PORT = 8080;
 
     private final KubernetesSerialization kubernetes = new KubernetesSerialization();
 
-    /** The overlays that run nodes. */
+    /** The overlays that run nodes without TLS. */
     private static List<Path> overlays() throws IOException {
         try (Stream<Path> folders = Files.list(OVERLAYS)) {
-            return Stream.concat(folders.filter(not(RESTORE::equals)).sorted(), Stream.of(MONITORED, COMPLETE))
+            return Stream.concat(
+                            folders.filter(not(List.of(RESTORE, SECURE)::contains))
+                                    .sorted(),
+                            Stream.of(MONITORED, COMPLETE))
                     .toList();
         }
     }
@@ -73,6 +77,45 @@ class KustomizationTest {
     @Test
     void shouldHaveASmallOverlayAndOneWithFiveNodes() throws IOException {
         assertThat(overlays()).contains(OVERLAYS.resolve("local"), OVERLAYS.resolve("five-nodes"));
+    }
+
+    @Test
+    void shouldRunEachPodWithItsDirectoryOfInit() throws Exception {
+        String manual = Files.readString(Path.of("kube", "README.md"));
+        List<HasMetadata> objects = render(SECURE);
+        StatefulSet set = named(objects, StatefulSet.class, "replicated-log");
+        PodSpec pod = set.getSpec().getTemplate().getSpec();
+        Container node = pod.getContainers().get(0);
+        int port = node.getPorts().get(0).getContainerPort();
+
+        assertThat(objects)
+                .allSatisfy(object -> assertThat(unknownFields(object)).isEmpty());
+        assertThat(node.getCommand()).containsExactly("replicated-log", "--config", "/run/nodes/$(POD_NAME)");
+        assertThat(node.getEnv())
+                .as("no variable overrides node.env")
+                .extracting(EnvVar::getName)
+                .containsExactly("POD_NAME");
+        assertThat(named(
+                                objects,
+                                ConfigMap.class,
+                                node.getEnvFrom().get(0).getConfigMapRef().getName())
+                        .getData())
+                .containsOnlyKeys("LOG_FORMAT");
+        assertThat(List.of(node.getStartupProbe(), node.getLivenessProbe(), node.getReadinessProbe()))
+                .allMatch(probe -> "HTTPS".equals(probe.getHttpGet().getScheme()));
+        assertThat(all(objects, Service.class))
+                .allMatch(service -> service.getSpec().getPorts().get(0).getPort() == port);
+        for (int i = 0; i < set.getSpec().getReplicas(); i++) {
+            String name = "replicated-log-" + i;
+            assertThat(manual).contains("https://" + name + "." + set.getSpec().getServiceName() + ":" + port);
+            assertThat(pod.getVolumes())
+                    .filteredOn(volume -> volume.getSecret() != null
+                            && name.equals(volume.getSecret().getSecretName()))
+                    .singleElement()
+                    .satisfies(volume -> assertThat(node.getVolumeMounts())
+                            .anyMatch(mount -> mount.getName().equals(volume.getName())
+                                    && mount.getMountPath().equals("/run/nodes/" + name)));
+        }
     }
 
     @Test

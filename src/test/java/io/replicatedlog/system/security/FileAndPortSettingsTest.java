@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.jwk.JWK;
 import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.system.fixture.Command;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -75,6 +76,14 @@ class FileAndPortSettingsTest {
             TLS_TRUST_STORE                  | empty           | Stops: TLS_TRUST_STORE is | a PKCS12 file
             TLS_KEY_STORE_PASSWORD           | another         | Stops: TLS_KEY_STORE_PASSWORD is wrong | ~/node.p12
             TLS_KEY_STORE_PASSWORD           | unset           | Stops: TLS_KEY_STORE_PASSWORD is ""
+            TLS_CERTIFICATE_FILE             | tls.crt         | Starts | TLS_CERTIFICATE_FILE=~/tls.crt
+            TLS_CERTIFICATE_FILE             | missing         | Stops: TLS_CERTIFICATE_FILE is "~/missing" | no such file
+            TLS_CERTIFICATE_FILE             | node.p12        | Stops: TLS_CERTIFICATE_FILE is | a PEM file | no certificate
+            TLS_KEY_FILE                     | unset           | Stops: TLS_KEY_FILE is ""
+            TLS_KEY_FILE                     | closed-file     | Stops: TLS_KEY_FILE is "~/closed-file" | permission denied
+            TLS_KEY_FILE                     | tls.crt         | Stops: TLS_KEY_FILE is | no private key
+            TLS_AUTHORITIES_FILE             | secrets         | Stops: TLS_AUTHORITIES_FILE is "~/secrets" | not a regular file
+            TLS_AUTHORITIES_FILE             | empty           | Stops: TLS_AUTHORITIES_FILE is | no certificate
             HTTP_PORT                        | -1              | Starts
             HTTP_PORT                        | TAKEN           | Stops: HTTP_PORT is "TAKEN" | already in use
             HTTP_PORT                        | 65536           | Stops: HTTP_PORT is "65536"
@@ -100,6 +109,11 @@ class FileAndPortSettingsTest {
     @BeforeAll
     static void prepare() throws IOException {
         files = new ProtectedFiles(directory);
+        Command.run(
+                "sh",
+                "-c",
+                "cd \"$0\" && openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=node -keyout tls.key -out tls.crt",
+                directory.toString());
         takenPort = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         takenDirectory = new DirectoryDisk(directory.resolve("taken"));
         for (String log : List.of("output/node/earlier", "twice/node/twice/node/data")) {
@@ -198,6 +212,10 @@ class FileAndPortSettingsTest {
                 directory.resolve("output").toString(),
                 "UNPACKED_DIRECTORY",
                 directory.resolve("unpacked").toString()));
+        if (name.matches("TLS_.*_FILE")) {
+            environment.putAll(Map.of(
+                    "TLS_CERTIFICATE_FILE", "tls.crt", "TLS_KEY_FILE", "tls.key", "TLS_AUTHORITIES_FILE", "tls.crt"));
+        }
         environment.compute(name, (key, valid) -> value.equals("unset") ? null : value);
         return new String(builder.start().getInputStream().readAllBytes(), UTF_8)
                 .lines()

@@ -20,4 +20,9 @@ public final class StreamName {
     public static boolean isPrefix(String text) {
         return isValid(text) || text.matches("\\.{0,2}");
     }
+
+    /** Returns whether a role can have this text: a name, or a prefix with {@code *} at its end. */
+    public static boolean isPattern(String text) {
+        return text.endsWith("*") ? isPrefix(text.substring(0, text.length() - 1)) : isValid(text);
+    }
 }

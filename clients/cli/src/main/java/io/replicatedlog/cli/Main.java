@@ -10,12 +10,22 @@ import java.io.UncheckedIOException;
 /** The entry of {@code replicated-log.jar}. */
 public final class Main {
 
+    static final String CONFIG = "--config";
+
     private Main() {}
 
-    /** Runs a command, or without arguments a node. */
+    /** Runs a command, or a node. */
     public static void main(String[] arguments) throws InterruptedException {
         if (arguments.length == 0) {
-            System.exit(NodeProcess.run());
+            System.exit(NodeProcess.run(System.getenv()));
+            return;
+        }
+        if (arguments.length == 2 && arguments[0].equals(CONFIG)) {
+            System.exit(NodeProcess.run(arguments[1]));
+            return;
+        }
+        if (arguments.length == 1 && arguments[0].startsWith(CONFIG + "=")) {
+            System.exit(NodeProcess.run(arguments[0].substring(CONFIG.length() + 1)));
             return;
         }
         Shell shell = Shell.ofProcess();

@@ -10,9 +10,11 @@ import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IFactory;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -23,6 +25,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
         synopsisSubcommandLabel = "[COMMAND]",
         footer = "%nWithout arguments: runs a node, with the settings in the environment.",
         subcommands = {
+            InitCluster.class,
+            IssueToken.class,
             AppendLines.class,
             ReadEntries.class,
             ListStreams.class,
@@ -55,6 +59,15 @@ final class Program {
             versionHelp = true,
             description = "Show the version.")
     boolean isVersion;
+
+    @Spec
+    CommandSpec command;
+
+    /** {@link Main} runs the node, without the time that the parser needs to start. */
+    @Option(names = Main.CONFIG, paramLabel = "DIR", description = "Run a node with this directory of init.")
+    void refuseConfig(String directory) {
+        throw new ParameterException(command.commandLine(), "--config runs a node, and allows no other argument");
+    }
 
     /** Libraries write no lines of their own. The field keeps the logger, and so its level, alive. */
     private static final class Libraries {

@@ -95,6 +95,24 @@ class EndOfCommandTest {
 
     private static final List<Row> TABLE = List.of(
             new Row(
+                    "init",
+                    "@prod --nodes https://n1:8443",
+                    Work.CHANGE,
+                    false,
+                    "admin.token",
+                    "it was: Made ",
+                    "are complete",
+                    box -> {}),
+            new Row(
+                    "token",
+                    "orders --from @prod --admin --valid 1d",
+                    Work.OUTPUT,
+                    false,
+                    "eyJ\\S+",
+                    "after 0 lines",
+                    "after 0 lines",
+                    Sandbox::init),
+            new Row(
                     "append",
                     "",
                     Work.SILENT,
@@ -690,7 +708,8 @@ class EndOfCommandTest {
     }
 
     private void assertSuccess(Row row, Result result) {
-        assertThat(result).isEqualTo(new Result(0, result.out(), ""));
+        assertThat(result.status()).as(result.err()).isZero();
+        assertThat(result.err()).matches(row.command().equals("token") ? ".* has the id \\S+\n" : "");
         if (row.work() == Work.SILENT) {
             assertThat(box.node.appended()).containsExactly(new ExportedEntry("", "a"));
         } else {

@@ -32,6 +32,7 @@ class MistypedArgumentTest {
 
     /** The commands that delete and overwrite nothing, whatever their arguments are. */
     private static final List<String> HARMLESS = List.of(
+            "token",
             "append",
             "read",
             "streams",
@@ -59,6 +60,13 @@ class MistypedArgumentTest {
     }
 
     private static final List<Row> TABLE = List.of(
+            new Row("init", "@prod --nodes https://n3:8443", "exists"),
+            new Row("init", "@data --nodes https://n3:8443", "exists"),
+            new Row("init", "@diary --nodes https://n3:8443", "exists"),
+            new Row("init", "@prod --add https://N1:8443/", "exists"),
+            new Row("init", "@data --add https://n3:8443", "does not exist"),
+            new Row("init", "@prod --renew https://n1:8443,https://n3:8443", "check the URL"),
+            new Row("init", "@prod/n1 --renew https://n1:8443", "ca.key does not exist"),
             new Row("trim", "30", "Offset 30 is beyond the end of the log, which is 10"),
             new Row("trim", "11", "nothing was deleted"),
             new Row("trim", "1 0", "Unmatched argument"),
@@ -140,6 +148,7 @@ class MistypedArgumentTest {
         Files.createDirectory(folder.resolve("empty"));
         box.succeed("restore @backup @data");
         box.seal();
+        box.init();
         box.url = row.command().startsWith("audit") ? box.log.url() : box.node.url();
         box.node
                 .on("/trim", 409, "{'type':'urn:replicated-log:problem:beyond-committed'}")

@@ -76,6 +76,11 @@ final class Sandbox implements AutoCloseable {
         succeed("audit seal @evidence --key @key");
     }
 
+    /** Makes {@code prod}, with the nodes {@code n1} and {@code n2}. */
+    void init() {
+        succeed("init @prod --nodes https://n1:8443,https://n2:8443");
+    }
+
     Path write(String name, String text) throws IOException {
         Path file = folder.resolve(name);
         Files.createDirectories(file.getParent());

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -41,17 +42,31 @@ public final class NodeProcess {
     /** Guarded by this; empty if the operator has chosen the server's directory, which is then cleaned at each start. */
     private Optional<ServerCaches> caches = Optional.empty();
 
-    private NodeProcess() {}
+    private final Map<String, String> environment;
+
+    private NodeProcess(Map<String, String> environment) {
+        this.environment = environment;
+    }
+
+    /**
+     * @param directory has the {@link NodeSettings}
+     * @return the exit status of the node
+     */
+    public static int run(String directory) throws InterruptedException {
+        try {
+            return run(NodeSettings.environment(directory, System.getenv()));
+        } catch (IOException e) {
+            return NodeSettings.refuse(e);
+        }
+    }
 
     /** @return the exit status of the node */
-    public static int run() throws InterruptedException {
-        NodeProcess node = new NodeProcess();
+    public static int run(Map<String, String> environment) throws InterruptedException {
+        NodeProcess node = new NodeProcess(environment);
         Thread stop = new Thread(node::stop, "stop-node");
         Runtime.getRuntime().addShutdownHook(stop);
         try (NodeHome home = NodeHome.claim(
-                System.getenv(),
-                Path.of(System.getProperty("user.home")),
-                Path.of(System.getProperty("java.io.tmpdir")))) {
+                environment, Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
             String version = home.unpack(jar());
             System.out.println("The files of the server are in " + home.directory());
             return node.start(home, version).waitFor();
@@ -85,8 +100,8 @@ public final class NodeProcess {
 
     private synchronized Process start(NodeHome home, String version) throws IOException {
         caches = home.output()
-                .filter(own -> !System.getenv().containsKey("WLP_OUTPUT_DIR"))
-                .map(own -> new ServerCaches(own, version, System.getenv()));
+                .filter(own -> !environment.containsKey("WLP_OUTPUT_DIR"))
+                .map(own -> new ServerCaches(own, version, environment));
         if (caches.isPresent()) {
             caches.get().prepare();
         }
@@ -101,6 +116,12 @@ public final class NodeProcess {
                         caches.isPresent() ? "" : "--clean")
                 .inheritIO()
                 .redirectInput(ProcessBuilder.Redirect.PIPE);
+        // An inherited variable keeps its bytes, which Java may not be able to decode.
+        environment.forEach((name, value) -> {
+            if (!value.equals(System.getenv(name))) {
+                builder.environment().put(name, value);
+            }
+        });
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().remove("WLP_USER_DIR"); // of another installation of Open Liberty
         home.output().ifPresent(output -> builder.environment().putIfAbsent("WLP_OUTPUT_DIR", output.toString()));

@@ -1,0 +1,133 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.setup.ClusterFiles;
+import io.replicatedlog.cli.setup.NodeAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+@Command(name = "init", description = "Make the certificates, keys and settings for nodes with TLS and tokens.")
+final class InitCluster implements Callable<Integer> {
+
+    private final Shell shell;
+
+    @Spec
+    CommandSpec command;
+
+    @Parameters(paramLabel = "DIR", description = "A new directory; an existing one for --add and --renew.")
+    Path directory;
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "URLS",
+            description = "All nodes of a new log, comma-separated, like https://n1:8443.")
+    String nodes;
+
+    @Option(names = "--add", paramLabel = "URL", description = "Make the directory of one more node.")
+    String added;
+
+    @Option(names = "--renew", paramLabel = "URLS", description = "Replace the certificates of these nodes.")
+    String renewed;
+
+    @Option(
+            names = "--also",
+            paramLabel = "HOSTS",
+            split = ",",
+            description = "More host names or IP addresses for each certificate, such as that of a load balancer.")
+    List<String> moreHosts = new ArrayList<>();
+
+    InitCluster(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws IOException, GeneralSecurityException {
+        if (Stream.of(nodes, added, renewed).filter(Objects::nonNull).count() != 1) {
+            throw misuse("Give one of --nodes, --add and --renew");
+        }
+        ClusterFiles files = new ClusterFiles(directory, parsed(moreHosts, NodeAddress::parseHost));
+        shell.ending().reached("each file is whole or unchanged; repeat the command, and delete any .init-draft-*");
+        List<String> report = nodes != null ? create(files) : added != null ? add(files) : renew(files);
+        shell.ending().reached("the files in " + directory + " are complete");
+        report.forEach(shell::print);
+        return 0;
+    }
+
+    private List<String> create(ClusterFiles files) throws IOException, GeneralSecurityException {
+        List<NodeAddress> all = addresses(nodes);
+        files.create(all);
+        String urls = all.stream().map(NodeAddress::url).collect(Collectors.joining(","));
+        List<String> report = new ArrayList<>();
+        report.add("Made " + directory + ". Keep it private: its keys make certificates and tokens.");
+        report.add("Copy each node's directory to its machine, and start the node there:");
+        all.forEach(node -> report.add(start(node)));
+        report.add("Make a token, and call the log:");
+        report.add("  replicated-log token admin --from " + quoted(directory) + " --admin --valid 1d >admin.token");
+        report.add("  replicated-log status --url " + quoted(urls) + " --cacert " + quoted(directory.resolve("ca.pem"))
+                + " --token-file admin.token");
+        return report;
+    }
+
+    private List<String> add(ClusterFiles files) throws IOException, GeneralSecurityException {
+        NodeAddress node = parsed(List.of(added), NodeAddress::parse).get(0);
+        Path model = files.add(node);
+        return List.of(
+                "Made " + directory.resolve(node.directory()) + ", with the secret and the revoked tokens of " + model
+                        + ".",
+                "Copy it to its machine, start the node there, and make it a member:",
+                start(node),
+                "  replicated-log members add " + quoted(node.url()));
+    }
+
+    private List<String> renew(ClusterFiles files) throws IOException, GeneralSecurityException {
+        List<NodeAddress> all = addresses(renewed);
+        files.renew(all);
+        return all.stream()
+                .map(node -> "Renewed " + directory.resolve(node.directory()).resolve(ClusterFiles.CERTIFICATE)
+                        + ". Copy it to its node, which needs no restart.")
+                .toList();
+    }
+
+    private String start(NodeAddress node) {
+        return "  replicated-log --config " + quoted(directory.resolve(node.directory()));
+    }
+
+    /** One word for a shell. */
+    private static String quoted(Object word) {
+        String text = word.toString();
+        return text.matches("[\\w./:,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    private List<NodeAddress> addresses(String urls) {
+        List<NodeAddress> all = parsed(List.of(urls.split(",", -1)), NodeAddress::parse);
+        if (all.stream().map(NodeAddress::directory).distinct().count() < all.size()) {
+            throw misuse("Two URLs name the same node, or the same directory");
+        }
+        return all;
+    }
+
+    private <T> List<T> parsed(List<String> texts, Function<String, T> parser) {
+        try {
+            return texts.stream().map(parser).toList();
+        } catch (IllegalArgumentException e) {
+            throw misuse(e.getMessage());
+        }
+    }
+
+    private ParameterException misuse(String cause) {
+        return new ParameterException(command.commandLine(), cause);
+    }
+}

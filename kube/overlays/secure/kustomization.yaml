@@ -1,0 +1,32 @@
+# Three nodes with TLS and tokens. Each node's directory of "replicated-log init" is a Secret with the name of its pod. See kube/README.md
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+
+resources:
+  - ../../base
+
+# A variable here overrides the node.env of each node.
+configMapGenerator:
+  - name: replicated-log
+    behavior: replace
+    literals:
+      - LOG_FORMAT=JSON
+
+patches:
+  - path: nodes.yaml
+  - target:
+      kind: StatefulSet
+    patch: |
+      - op: replace
+        path: /spec/template/spec/containers/0/ports/0/containerPort
+        value: 8443
+  # The port keeps its name, by which probes and policies know it.
+  - target:
+      kind: Service
+    patch: |
+      - op: replace
+        path: /spec/ports/0/port
+        value: 8443
+      - op: add
+        path: /spec/ports/0/appProtocol
+        value: https
