@@ -15,6 +15,7 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.system.fixture.SideBySide;
+import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
@@ -36,6 +37,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
+import org.jboss.shrinkwrap.api.asset.StringAsset;
 import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.AfterAll;
@@ -57,7 +59,11 @@ class ShopIT {
     private static final int SHOP_PORT = 18_950;
     private static final String SHOP = "examples/shop/shop";
     private static final Path FILES = Path.of("target", "system-tests", "shop").toAbsolutePath();
+    private static final Path KEY = FILES.resolveSibling("shop-issuer.pem");
     private static final Path SERVERS = FILES.resolve("shop/servers");
+
+    private static final Tokens TOKENS = new Tokens();
+    private static final String ADMIN = TOKENS.named("operator", "log-admin");
 
     /** The start, two steps with an order, and three faults. */
     private static List<Recipe> page;
@@ -68,7 +74,10 @@ class ShopIT {
     static void start() throws Exception {
         page = Recipe.of(Path.of("examples/shop/README.md"));
         assertThat(page).hasSize(6);
-        log = LogClient.of(url(LOG_PORT), url(LOG_PORT + 1), url(LOG_PORT + 2));
+        log = LogClient.builder(url(LOG_PORT), url(LOG_PORT + 1), url(LOG_PORT + 2))
+                .token(() -> ADMIN)
+                .build();
+        TOKENS.writePublicKey(KEY);
         run(SHOP + " down; ./cluster down; " + SHOP + " wipe; ./cluster wipe");
         cook(page.get(0));
     }
@@ -84,6 +93,10 @@ class ShopIT {
     void shouldGiveTheDocumentedResultsOfAnOrder() throws Exception {
         cook(page.get(1));
         cook(page.get(2));
+
+        assertThat(log.stream("order-17").readAll().toCompletableFuture().join().entries())
+                .map(FeedEvent.Entry::by)
+                .containsExactly("orders", "billing", "orders");
     }
 
     /** With the application in the connector's tests, on the server of Orders. */
@@ -211,12 +224,23 @@ class ShopIT {
 
     private static Path deployChannels() throws IOException {
         String classes = "io/replicatedlog/connector/application/";
+        String token = TOKENS.named(
+                "channels",
+                "log-consumer:echo",
+                "log-consumer:notes",
+                "log-reader:words",
+                "log-reader:manual",
+                "log-writer:starts",
+                "log-writer:echoes",
+                "log-writer:notes");
         WebArchive application = ShrinkWrap.create(WebArchive.class)
                 .addAsLibrary(new File("clients/java/target/replicated-log-client.jar"))
                 .addAsLibrary(new File("clients/connector/target/replicated-log-connector.jar"))
                 .addAsResource(new File("clients/connector/target/test-classes/" + classes), classes)
                 .addAsResource(
-                        new File("clients/connector/src/test/resources/channels.properties"),
+                        new StringAsset(
+                                Files.readString(Path.of("clients/connector/src/test/resources/channels.properties"))
+                                        + "\nconfig_ordinal=500\nreplicatedlog.client.token=" + token),
                         "META-INF/microprofile-config.properties");
         Path war = FILES.resolve("channels.war");
         application.as(ZipExporter.class).exportTo(war.toFile(), true);
@@ -290,7 +314,9 @@ class ShopIT {
     /** Runs a step in a shell that has the page's function {@code ship}. */
     private static void cook(Recipe step) throws Exception {
         String ship = page.get(1).script().lines().findFirst().orElseThrow();
-        new Recipe(here(ship + "\n" + step.script()), here(step.output())).cook(bash());
+        String script =
+                step.script().replace("http://localhost:8080/", "--oauth2-bearer $TOKEN http://localhost:8080/");
+        new Recipe(here(ship + "\n" + script), here(step.output())).cook(bash());
     }
 
     private static String run(String script) throws Exception {
@@ -313,6 +339,25 @@ class ShopIT {
         bash.environment().put("BASE_PORT", Integer.toString(LOG_PORT));
         bash.environment().put("SHOP_PORT", Integer.toString(SHOP_PORT));
         bash.environment().put("CLUSTER_DIRECTORY", FILES.toString());
+        bash.environment().put("CLIENT_AUTHENTICATION", "jwt");
+        bash.environment().put("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER);
+        bash.environment().put("MP_JWT_VERIFY_PUBLICKEY_LOCATION", KEY.toString());
+        bash.environment().put("TOKEN", ADMIN);
+        bash.environment()
+                .put(
+                        "ORDERS_TOKEN",
+                        TOKENS.named("orders", "log-writer:order-*", "log-reader:order-*", "log-writer:audit"));
+        // The stream report is only for the test of the outbox.
+        bash.environment()
+                .put(
+                        "BILLING_TOKEN",
+                        TOKENS.named(
+                                "billing",
+                                "log-consumer:billing",
+                                "log-reader:order-*",
+                                "log-writer:order-*",
+                                "log-reader:report",
+                                "log-writer:report"));
         return bash;
     }
 }
