@@ -46,7 +46,7 @@ public final class Rights {
             return true;
         }
         String[] parts = role.split(":", 2);
-        if (parts.length < 2 || !StreamSet.isPattern(parts[1])) {
+        if (parts.length < 2 || !StreamName.isPattern(parts[1])) {
             return false;
         }
         switch (parts[0]) {

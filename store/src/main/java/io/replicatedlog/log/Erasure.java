@@ -30,9 +30,7 @@ public record Erasure(String streams, long before) {
 
     /** Returns whether a text is a name, or a prefix that is not empty. */
     public static boolean isSelection(String streams) {
-        return streams.endsWith("*")
-                ? streams.length() > 1 && StreamName.isPrefix(streams.substring(0, streams.length() - 1))
-                : StreamName.isValid(streams);
+        return !"*".equals(streams) && StreamName.isPattern(streams);
     }
 
     /**

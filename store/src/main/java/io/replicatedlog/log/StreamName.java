@@ -34,4 +34,9 @@ public final class StreamName {
     public static boolean isCovered(String name, String prefix) {
         return name.startsWith(prefix) && isOfConsumer(name) == isOfConsumer(prefix);
     }
+
+    /** Returns whether a role can have this text: a name, or a prefix with {@code *} at its end. */
+    public static boolean isPattern(String text) {
+        return text.endsWith("*") ? isPrefix(text.substring(0, text.length() - 1)) : isValid(text);
+    }
 }
