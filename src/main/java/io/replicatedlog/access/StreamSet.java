@@ -1,5 +1,6 @@
 package io.replicatedlog.access;
 
+import io.replicatedlog.log.StreamName;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
