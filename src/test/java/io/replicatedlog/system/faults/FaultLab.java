@@ -55,6 +55,8 @@ final class FaultLab implements AutoCloseable {
         MEMBER_LEAVES_AND_RETURNS,
         /** An operator trims half of the committed entries. */
         TRIMMED,
+        /** An operator erases a stream and some entries. The nodes rewrite their files during the other faults. */
+        ERASED,
         LINKS_200_MS,
         LINK_1_MBIT,
         PACKETS_LOST,
@@ -95,6 +97,7 @@ final class FaultLab implements AutoCloseable {
     private final List<FaultyLink> clientLinks;
     private final Random random;
     private final Load load;
+    private final LabErasures erasures;
     private final Set<Fault> possible;
     private final Map<Fault, Integer> injected = new EnumMap<>(Fault.class);
     private Duration slowestProgress = Duration.ZERO;
@@ -115,6 +118,7 @@ final class FaultLab implements AutoCloseable {
                         .map(link -> new LogClient(link.url(), CLIENT_LIMIT))
                         .toList(),
                 CLIENTS);
+        this.erasures = new LabErasures(load.history(), random);
     }
 
     /** Starts nodes and load. */
@@ -124,12 +128,20 @@ final class FaultLab implements AutoCloseable {
         Map<String, FaultyLink> byUrl = new LinkedHashMap<>();
         // Short segments give many files; short time-outs end each fault soon.
         Map<String, String> environment = Map.of(
-                "REPLICATEDLOG_FAILOVER", "automatic",
-                "REPLICATEDLOG_SEGMENT_BYTES", "100000",
-                "REPLICATEDLOG_SCRUB_PERIOD_MS", "1000",
-                "REPLICATEDLOG_DISK_TIMEOUT_MS", "2000",
-                "REQUEST_TIMEOUT_MILLISECONDS", "1000",
-                "HEALTHCHECK_PERIOD_MILLISECOND", "300");
+                "REPLICATEDLOG_FAILOVER",
+                "automatic",
+                "REPLICATEDLOG_SEGMENT_BYTES",
+                "100000",
+                "REPLICATEDLOG_SCRUB_PERIOD_MS",
+                "1000",
+                "REPLICATEDLOG_ERASE_PERIOD_MS",
+                "2000",
+                "REPLICATEDLOG_DISK_TIMEOUT_MS",
+                "2000",
+                "REQUEST_TIMEOUT_MILLISECONDS",
+                "1000",
+                "HEALTHCHECK_PERIOD_MILLISECOND",
+                "300");
         List<LibertyNode.Place> forNodes =
                 places.stream().map(FaultyPlace::forNode).toList();
         List<AutoCloseable> opened = new ArrayList<>();
@@ -236,6 +248,10 @@ final class FaultLab implements AutoCloseable {
             case BIT_FLIPPED -> flipABit(node);
             case MEMBER_LEAVES_AND_RETURNS -> leaveAndReturn(secondary);
             case TRIMMED -> trim();
+            case ERASED -> {
+                LogClient leader = cluster.awaitLeader().client();
+                erasures.eraseSome(leader, () -> messages(leader));
+            }
         }
     }
 
@@ -255,6 +271,7 @@ final class FaultLab implements AutoCloseable {
     void judge() {
         load.stop();
         cluster.awaitAllCaughtUp();
+        cluster.nodes().forEach(erasures::checkGone);
         cluster.nodes().forEach(node -> load.history().shows(node.name(), messages(node.client())));
         load.checkStreams(cluster.nodes());
         load.check();
@@ -269,7 +286,8 @@ final class FaultLab implements AutoCloseable {
                 + load.history().count(Outcome.ACKNOWLEDGED) + " acknowledged, "
                 + load.history().count(Outcome.STORED) + " stored when their time was up, "
                 + load.history().count(Outcome.REFUSED) + " refused, "
-                + load.unknown() + " unknown\nlongest time without a majority's acknowledgement: "
+                + load.unknown() + " unknown; " + erasures.count()
+                + " erased\nlongest time without a majority's acknowledgement: "
                 + load.longestUnavailability().toMillis() + " ms, slowest progress after a fault had healed: "
                 + slowestProgress.toMillis() + " ms";
     }
@@ -366,14 +384,14 @@ final class FaultLab implements AutoCloseable {
         primary.post("/api/v1/trim", "{\"before\":" + committed / 2 + "}");
     }
 
-    /** The log of a node from offset 0 on, including the trimmed entries. */
+    /** The log of a node from offset 0 on, including the trimmed and the erased messages. */
     private List<String> messages(LogClient node) {
         while (true) {
             int start = node.cluster().getInt("start");
             List<String> messages = node.messages();
             if (node.cluster().getInt("start") == start) {
-                return Stream.concat(trimmed.subList(0, start).stream(), messages.stream())
-                        .toList();
+                return erasures.asAppended(Stream.concat(trimmed.subList(0, start).stream(), messages.stream())
+                        .toList());
             }
         }
     }

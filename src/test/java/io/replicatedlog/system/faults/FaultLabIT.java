@@ -28,7 +28,7 @@ class FaultLabIT {
                     Set.of(Fault.PRIMARY_FROZEN),
                     Set.of(Fault.PRIMARY_PARTITIONED),
                     Set.of(Fault.PRIMARY_FLAPS),
-                    Set.of(Fault.FORCES_FAIL),
+                    Set.of(Fault.ERASED, Fault.FORCES_FAIL),
                     Set.of(Fault.BIT_FLIPPED, Fault.TRIMMED),
                     Set.of(Fault.MEMBER_LEAVES_AND_RETURNS),
                     Set.of(Fault.DISK_FULL),

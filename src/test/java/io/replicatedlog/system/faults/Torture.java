@@ -27,6 +27,9 @@ class Torture {
                     for (int more = 1 + random.nextInt(3); more > 0; more--) {
                         faults.add(possible.get(random.nextInt(possible.size())));
                     }
+                    if (random.nextInt(3) == 0) { // more often than other faults, so that rewrites meet each of them
+                        faults.add(Fault.ERASED);
+                    }
                     System.out.printf("torture: %tT %s%n", LocalTime.now(), faults);
                     lab.inject(faults);
                 }
