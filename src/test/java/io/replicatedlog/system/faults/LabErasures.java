@@ -82,8 +82,9 @@ final class LabErasures {
         }
     }
 
+    /** The call stays open, so the checker accepts the message at any later time. */
     private String announce(String message) {
-        history.append(requests++, message, 1).unknown();
+        history.append(requests++, message, 1);
         return message;
     }
 
