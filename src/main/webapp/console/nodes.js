@@ -8,8 +8,20 @@ import { host, number } from './page.js';
  * @param told the cluster document of the primary, if that is another node and has answered
  */
 export function nodesOf(cluster, told = null) {
+  return statesOf(cluster, told).map((node) => {
+    const storage = [cluster, told].find((own) => own?.url === node.url)?.storage; // only a node knows its files
+    return { ...node, says: node.says + erasing(storage ?? {}) };
+  });
+}
+
+function erasing({ pendingErasures = 0, keptFiles = [] }) {
+  return (pendingErasures ? `; pending erasures: ${number.format(pendingErasures)}` : '')
+    + (keptFiles.length ? `; files that no erasure changes: ${keptFiles.join(', ')}` : '');
+}
+
+function statesOf(cluster, told = null) {
   if (cluster.role === 'PRIMARY') return [primary(cluster), ...cluster.secondaries.map(secondary)];
-  const seen = told ? nodesOf(told) : [];
+  const seen = told ? statesOf(told) : [];
   return knownTo(cluster).map((node) => {
     const same = seen.find(({ url }) => url === node.url);
     if (!same || (node.isSelf && node.state !== 'good')) return node; // a node knows its own trouble best

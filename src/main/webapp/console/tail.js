@@ -8,7 +8,11 @@ const MOST_ROWS = 1000;
 const BEFORE_THE_END = 100;
 const TOO_FAR_BEHIND = 20000;
 const AGAIN_MS = 1000;
-const SHOWN_EVENTS = ['entry', 'cut', 'trimmed'];
+const SHOWN_EVENTS = ['entry', 'cut', 'trimmed', 'erased'];
+const LEFT_OUT = { note: 'Erased entries are left out' };
+
+const SELECTION = /^\{(?:"streams":"([^"]+)","before":(\d+)|"offset":(\d+))/;
+const OF_CONSUMER = /^(consumer|failed):/;
 
 /** The shown part of a message, in characters; a button fetches the rest. */
 const SHOWN = 500;
@@ -77,7 +81,7 @@ export class Tail {
       }
       if (signal.aborted) return; // another jump has started
       this.next = page.next;
-      this.add(page.entries.map(shortened));
+      this.add([...(page.erased ? [LEFT_OUT] : []), ...page.entries.map(shortened)]);
       this.box.scrollTop = 0;
       this.problem = page.entries.length > 0 ? null
         : this.isPrefix ? `These streams have no entry from ${offset} on`
@@ -183,6 +187,7 @@ export class Tail {
   take(events) {
     this.problem = null;
     const entries = events.filter(({ name }) => SHOWN_EVENTS.includes(name)).map(({ name, data }) => {
+      if (name === 'erased') return LEFT_OUT;
       const told = JSON.parse(data);
       this.next = told.end ?? told.start ?? told.offset + 1;
       if (name === 'cut') return { note: `The log was truncated, and ends at ${told.end} now` };
@@ -198,8 +203,25 @@ export class Tail {
   add(entries) {
     const atEnd = this.box.scrollHeight - this.box.scrollTop - this.box.clientHeight < 40;
     this.rows.append(...entries.map((entry) => this.row(entry)));
+    for (const entry of entries) if (entry.erasure) this.blank(entry);
     while (this.rows.children.length > MOST_ROWS) this.rows.firstChild.remove();
     if (atEnd) this.box.scrollTop = this.box.scrollHeight;
+  }
+
+  /** Removes the messages that an erasure selects from the rows that were loaded before it. */
+  blank({ message }) {
+    const [, streams, before, offset] = SELECTION.exec(message) ?? [];
+    const selects = (name) => (streams?.endsWith('*')
+      ? name.startsWith(streams.slice(0, -1)) && OF_CONSUMER.test(name) === OF_CONSUMER.test(streams) : name === streams);
+    for (const row of this.rows.querySelectorAll('li:not(.note, .erasure, .erased)')) {
+      const at = row.querySelector('.offset').textContent;
+      if (at === offset || (Number(at) < Number(before) && selects(row.querySelector('.stream')?.textContent ?? this.stream))) {
+        row.classList.add('erased');
+        row.querySelector('.message').textContent = '';
+        for (const part of row.querySelectorAll('.by, button:not(.stream)')) part.remove();
+        this.applyFilter(row);
+      }
+    }
   }
 
   row(entry) {
@@ -212,6 +234,8 @@ export class Tail {
       row.append(element('span', 'offset', String(entry.offset)), taken);
       if (entry.stream && entry.stream !== this.stream) row.append(this.link(entry.stream));
       if (entry.by) row.append(element('bdi', 'by', `by ${entry.by}`));
+      row.classList.toggle('erased', entry.erased === true);
+      row.classList.toggle('erasure', entry.erasure === true);
       row.append(element('span', 'message', entry.message));
       if (entry.length > SHOWN || isJson(entry.message)) row.append(this.rest(entry, row));
     }

@@ -692,4 +692,28 @@ class ConsoleIT {
             throw new UncheckedIOException(e);
         }
     }
+
+    @Test
+    void shouldTakeAnErasedMessageOffThePage() {
+        appendTo("console-gone", "a secret");
+        awaitText("#entries li:last-child", "a secret");
+
+        cluster.primary().client().post("/api/v1/erase", "{\"streams\":\"console-gone\",\"reason\":\"<b>4711</b>\"}");
+
+        awaitText("#entries li.erasure:last-child", "<b>4711</b>");
+        awaitText("#entries li.erased", "console-gone");
+        assertThat(find("#entries").getText()).doesNotContain("a secret");
+        find("#stream").sendKeys("console-gone", Keys.ENTER);
+        awaitText("#entries", "Erased entries are left out");
+    }
+
+    @Test
+    void shouldNameTheFilesThatNoErasureChanges() throws IOException {
+        Path kept = Files.writeString(cluster.primary().data().resolve("cut-<b>.log"), "");
+        try {
+            awaitText("#nodes", "files that no erasure changes: cut-<b>.log");
+        } finally {
+            Files.delete(kept);
+        }
+    }
 }

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The shop and the connector on Liberty, run by the commands of the shop's page. The tests share the servers, in their order. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -58,6 +59,8 @@ class ShopIT {
     private static final int LOG_PORT = 18_940;
     private static final int SHOP_PORT = 18_950;
     private static final String SHOP = "examples/shop/shop";
+    private static final String PROGRAM = "'" + Path.of(System.getProperty("java.home"), "bin", "java")
+            + "' -XX:TieredStopAtLevel=1 -jar target/replicated-log.jar";
     private static final Path FILES = Path.of("target", "system-tests", "shop").toAbsolutePath();
     private static final Path KEY = FILES.resolveSibling("shop-issuer.pem");
     private static final Path SERVERS = FILES.resolve("shop/servers");
@@ -204,9 +207,49 @@ class ShopIT {
         assertThat(messages("report")).containsExactly("sent", "unsent");
     }
 
-    /** Starts the instance of Billing that was killed last. */
     @Test
     @Order(5)
+    void shouldEraseACustomerWhileANodeIsDown(@TempDir Path auditor) throws Exception {
+        String price = "918273645";
+        String place = "curl -s -d cents=" + price + " http://localhost:8180/orders/gone";
+        String audit = PROGRAM + " audit %s " + auditor.resolve("evidence");
+        String key = " --key " + auditor.resolve("key");
+        String urls = " --url " + url(LOG_PORT) + "," + url(LOG_PORT + 1) + "," + url(LOG_PORT + 2);
+        String seal = audit.formatted("seal") + key + urls;
+        run("./cluster up");
+        cook(new Recipe(place + "; ship gone", "placed\nshipped"));
+        run(audit.formatted("init") + key + "; " + seal);
+        for (String node : List.of("node1", "node2", "node3")) {
+            soon().until(() -> !filesWith(price, FILES.resolve(node)).isEmpty());
+        }
+        soon().until(() -> sql("SELECT * FROM outbox").contains("(0 rows"));
+
+        run("./cluster stop node3");
+        String erase = PROGRAM + " erase order-gone --reason 'request 4711' --wait" + urls;
+        assertThat(run(erase)).contains((LOG_PORT + 2) + " did not answer");
+        assertThat(filesWith(price, FILES.resolve("node3"))).isNotEmpty();
+        run("./cluster start node3");
+        assertThat(run(erase)).contains("An earlier request").doesNotContain("did not answer");
+
+        run(PROGRAM + " backup " + auditor.resolve("backup") + urls);
+        for (Path folder : List.of(FILES.resolve("node1"), FILES.resolve("node2"), FILES.resolve("node3"), auditor)) {
+            assertThat(filesWith(price, folder)).isEmpty();
+        }
+        cook(new Recipe(place + "; curl -s http://localhost:8180/orders/gone", "exists already\n[]"));
+        cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/next; ship next", "placed\nshipped"));
+        assertThat(run(seal + "; " + audit.formatted("verify") + urls))
+                .containsPattern(
+                        "erasure \\d+ of order-gone before offset \\d+, at \\S+ without a writer; reason: request 4711")
+                .contains("3 of them erased");
+    }
+
+    private static List<String> filesWith(String text, Path folder) throws Exception {
+        return run("grep -rlsF " + text + " " + folder + " || true").lines().toList();
+    }
+
+    /** Starts the instance of Billing that was killed last. */
+    @Test
+    @Order(6)
     void shouldFailTheDeploymentAndNameTheProperty() throws Exception {
         assertThat(run("! MP_MESSAGING_INCOMING_ORDERS_PAYLOAD=shop.Missing " + SHOP + " up"))
                 .contains("has not started", "mp.messaging.incoming.orders.payload cannot be \"shop.Missing\"");
@@ -214,7 +257,7 @@ class ShopIT {
     }
 
     @Test
-    @Order(6)
+    @Order(7)
     void shouldReleaseTheNameAtAStop() throws Exception {
         run(SHOP + " down");
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
@@ -84,11 +85,17 @@ class AuditIT {
             String primary = cluster.primary().url();
             String secondary = cluster.secondary(1).url();
             urls = primary + "," + secondary;
-            pay(cluster.primary(), 0, 20);
+            pay(cluster.primary(), 0, 17);
+            run(0, PROGRAM + " erase --offset 0 --reason 'request 4711' --wait");
+            pay(cluster.primary(), 18, 20);
             run(0, PROGRAM + " backup older.backup");
             pay(cluster.primary(), 20, 30);
             assertThat(run(0, INIT + " && " + SEAL + " && " + VERIFY))
-                    .contains(primary + ": 30 entries match", secondary + ": 30 entries match");
+                    .contains(
+                            "erasure 17 of entry 0",
+                            "reason: request 4711",
+                            primary + ": 30 entries match",
+                            secondary + ": 30 entries match");
 
             cluster.nodes().forEach(LibertyNode::kill);
             forge(cluster.primary(), entries -> {});
@@ -101,6 +108,10 @@ class AuditIT {
                 assertThat(findings + ofBackup)
                         .contains(
                                 copy + ": entry 7 is not what was sealed: another message\n",
+                                copy + ": entry 1 is blank, but no sealed erasure selects it\n",
+                                copy + ": entry 9 is blank, but no sealed erasure selects it\n",
+                                copy
+                                        + ": entry 17 is not what was sealed: another message, an erasure of account-a before offset 2 in place of entry 0\n",
                                 copy + ": entry 11 is not what was sealed: another time\n",
                                 copy + ": entry 13 is not what was sealed: another writer\n",
                                 copy + ": entry 24 is not what was sealed: another stream\n");
@@ -108,9 +119,9 @@ class AuditIT {
             assertThat(findings)
                     .contains(
                             primary + ": the log is shorter than what was sealed: entries 25 to 29 were removed\n",
-                            primary + ": 21 entries match; 4 differ\n",
+                            primary + ": 18 entries match, 1 of them erased; 7 differ\n",
                             secondary + ": entry 2 is not what was sealed: another message\n",
-                            secondary + ": 20 entries match; 5 differ\n");
+                            secondary + ": 17 entries match, 1 of them erased; 8 differ\n");
             assertThat(run(1, SEAL)).contains("The log was replaced: the log ends at offset 25");
         }
         restoreOlderBackup();
@@ -151,7 +162,7 @@ class AuditIT {
         }
     }
 
-    /** Changes a message, a time, a writer and a stream, and removes the last five entries. Every checksum is right afterwards. */
+    /** Changes a message, a time, a writer and a stream, blanks an entry, widens an erasure, and removes the last five entries. Every checksum is right afterwards. */
     private static void forge(LibertyNode node, Consumer<List<Entry>> more) throws Exception {
         Path segment = node.lastSegment();
         List<Entry> entries = SampleRecords.list(Records.parse(0, ByteBuffer.wrap(Files.readAllBytes(segment))));
@@ -160,6 +171,9 @@ class AuditIT {
                 11, changed(entries.get(11), -1, "account-a", entries.get(11).message()));
         entries.set(24, changed(entries.get(24), 0, "account-b", entries.get(24).message()));
         entries.set(13, writtenBy(entries.get(13), "scapegoat"));
+        entries.set(9, entries.get(9).erased());
+        entries.set(17, widened(entries.get(17)));
+        entries.set(1, entries.get(1).erased());
         more.accept(entries);
         Files.write(segment, SampleRecords.encode(entries.subList(0, 25)));
 
@@ -178,6 +192,20 @@ class AuditIT {
                             old.members(),
                             old.recordVersion()));
         }
+    }
+
+    private static Entry widened(Entry erasure) {
+        return new Entry(
+                erasure.offset(),
+                erasure.epoch(),
+                erasure.timestamp(),
+                erasure.group(),
+                erasure.key(),
+                erasure.stream(),
+                erasure.previous(),
+                new Erasure("account-a", 2).message(""),
+                erasure.kind(),
+                erasure.writer());
     }
 
     private static Entry writtenBy(Entry entry, String writer) {

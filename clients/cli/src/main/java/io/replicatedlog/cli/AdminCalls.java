@@ -44,6 +44,12 @@ final class AdminCalls {
     /** The type of a node's own 404. A proxy or a starting server answers without it. */
     private static final String NO_SUCH_PATH = "urn:replicated-log:problem:not-found";
 
+    static final String NOTHING_TO_ERASE = "urn:replicated-log:problem:nothing-to-erase";
+
+    /** Conflicts that must not be repeated: a later attempt could erase entries that did not exist at the first one. */
+    private static final List<String> FINAL_CONFLICTS =
+            List.of(NOTHING_TO_ERASE, "urn:replicated-log:problem:cannot-erase");
+
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -75,8 +81,13 @@ final class AdminCalls {
             return body.get("epoch") instanceof JsonNumber epoch ? epoch.longValue() : 0;
         }
 
+        /** The type of a problem; empty for any other answer. */
+        String type() {
+            return body.getString("type", "");
+        }
+
         boolean isTemporary() {
-            return status == 0 || status == 409 || status == 429 || status >= 500;
+            return status == 0 || status == 409 && !FINAL_CONFLICTS.contains(type()) || status == 429 || status >= 500;
         }
     }
 
@@ -121,6 +132,24 @@ final class AdminCalls {
                                 .orElse(newest));
     }
 
+    /** The first state that a node reports. Waits for nodes that answer, but are not ready. */
+    Answer state() throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + connection.timeout().toNanos();
+        while (true) {
+            List<Answer> answers =
+                    states(answer -> answer.body().getString("mode", "").equals("READ_WRITE") && answer.isOfPrimary());
+            Optional<Answer> best = best(answers);
+            if (best.isPresent()) {
+                return best.get();
+            }
+            boolean isStarting = answers.stream().anyMatch(answer -> answer.status() != 0 && answer.isTemporary());
+            if (!isStarting || System.nanoTime() - deadlineNanos > 0) {
+                throw failure(answers);
+            }
+            pause(cause(answers));
+        }
+    }
+
     /** @throws CommandFailure if each given URL has a path below which its node has no API */
     void requireKnownPath() {
         Predicate<Answer> isUnknown =
@@ -140,6 +169,15 @@ final class AdminCalls {
      */
     JsonObject change(String method, String path, String body, Predicate<JsonObject> isDone)
             throws InterruptedException {
+        Answer answer = request(method, path, body, isDone);
+        if (!answer.isSuccess()) {
+            throw failure(List.of(answer));
+        }
+        return answer.body();
+    }
+
+    /** As {@link #change}, but returns a refusal. */
+    Answer request(String method, String path, String body, Predicate<JsonObject> isDone) throws InterruptedException {
         long limitNanos = connection.timeout().toNanos();
         long sinceNanos = System.nanoTime();
         boolean hasAnswered = false;
@@ -147,16 +185,15 @@ final class AdminCalls {
         while (true) {
             List<Answer> answers = round(method, path, body);
             Answer last = answers.get(answers.size() - 1);
-            if (last.isSuccess() && isDone.test(last.body())) {
-                return last.body();
+            if (last.isSuccess() ? isDone.test(last.body()) : !last.isTemporary()) {
+                return last;
             }
             if (last.isSuccess() && connection.timeoutSeconds == null) {
                 sinceNanos = System.nanoTime();
             }
             hasAnswered |= answers.stream().anyMatch(answer -> answer.status() != 0);
             String cause = last.isSuccess() ? unfinished(last.body()) : cause(answers);
-            boolean isRefused = !last.isSuccess() && !last.isTemporary();
-            if (isRefused || !hasAnswered || System.nanoTime() - sinceNanos > limitNanos) {
+            if (!hasAnswered || System.nanoTime() - sinceNanos > limitNanos) {
                 throw last.isSuccess() ? new CommandFailure(cause) : failure(answers);
             }
             pause(cause);

@@ -4,6 +4,7 @@ import io.replicatedlog.cli.audit.Leaf;
 import io.replicatedlog.cli.audit.MessageFile;
 import io.replicatedlog.cli.audit.Receipt;
 import io.replicatedlog.cli.audit.VerifierKey;
+import io.replicatedlog.cli.audit.Words;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;
@@ -42,7 +43,8 @@ final class CheckReceipt implements Callable<Integer> {
                 + " was sealed as entry " + leaf.offset()
                 + (leaf.stream().isEmpty() ? "" : " in stream " + leaf.stream())
                 + ", with the time " + Instant.ofEpochMilli(leaf.timestamp())
-                + (leaf.writer().isEmpty() ? "" : ", written by " + leaf.writer()));
+                + (leaf.writer().isEmpty() ? "" : ", written by " + leaf.writer())
+                + (leaf.isErasure() ? "; it is an erasure of " + Words.selection(leaf) : ""));
         return 0;
     }
 }

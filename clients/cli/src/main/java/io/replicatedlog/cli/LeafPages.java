@@ -7,6 +7,7 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.log.Entry.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,9 @@ final class LeafPages {
     /**
      * @param from the offset that was asked for
      * @param start the offset of the first leaf; above {@code from}, and without leaves, if the entries before are trimmed
+     * @param entries one for each leaf
      */
-    record Page(long from, long start, List<Leaf> leaves) {}
+    record Page(long from, long start, List<Leaf> leaves, List<FeedEvent.Entry> entries) {}
 
     private final Feed feed;
     private final Level level;
@@ -65,7 +67,7 @@ final class LeafPages {
             }
             claimedStart = start;
             fetch(start, ReadEntries.FIRST_PAGE_ENTRIES);
-            return new Page(from, start, List.of());
+            return new Page(from, start, List.of(), List.of());
         }
         requireClaimedStart(page);
         int count = (int) Math.min(page.entries().size(), end - from);
@@ -79,10 +81,14 @@ final class LeafPages {
             if (entry.offset() != expected) {
                 throw new CommandFailure("The node sent entry " + entry.offset() + " in place of " + expected);
             }
-            leaves.add(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message())
-                    .by(entry.by()));
+            leaves.add(leaf(entry));
         }
-        return new Page(from, from, leaves);
+        return new Page(from, from, leaves, page.entries().subList(0, count));
+    }
+
+    static Leaf leaf(FeedEvent.Entry entry) {
+        Kind kind = entry.erasure() ? Kind.ERASURE : entry.erased() ? Kind.ERASED : Kind.MESSAGE;
+        return Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message(), entry.by(), kind);
     }
 
     /** Asks for the start once more, because no page follows a trim of the last entries in the range. */
@@ -108,7 +114,7 @@ final class LeafPages {
     }
 
     /** Throws the exception of the client itself. */
-    private static FeedPage join(CompletableFuture<FeedPage> page) {
+    static FeedPage join(CompletableFuture<FeedPage> page) {
         try {
             return page.join();
         } catch (CompletionException e) {

@@ -35,6 +35,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             ChangeMembers.class,
             Promote.class,
             Trim.class,
+            Erase.class,
             SaveBackup.class,
             CheckBackup.class,
             RestoreBackup.class,

@@ -34,6 +34,10 @@ final class ProveEntry implements Callable<Integer> {
         if (index < 0 || index >= evidence.size()) {
             throw new CommandFailure((isLeaf ? "Leaf " : "Entry ") + number + " is not sealed in " + directory);
         }
+        if (evidence.leaf(index).isErased()) {
+            shell.note(
+                    "The entry was erased before it was sealed; the receipt has its time and its stream, but proves no message");
+        }
         try (Lines out = shell.lines()) {
             evidence.receipt(index).lines().forEach(out::write);
         }

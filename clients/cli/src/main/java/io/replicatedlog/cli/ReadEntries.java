@@ -21,6 +21,7 @@ import picocli.CommandLine.Parameters;
 final class ReadEntries implements Callable<Integer> {
 
     static final int FIRST_PAGE_ENTRIES = 100;
+    private static final String ERASED = "(erased)";
     private static final int MAX_PAGE_ENTRIES = 10_000;
     private static final long PAGE_CHARS = 4L * 1024 * 1024;
     private static final long FLUSH_PERIOD_MS = 20;
@@ -134,13 +135,19 @@ final class ReadEntries implements Callable<Integer> {
                 .toCompletableFuture()
                 .join();
         long end = page.committed();
+        boolean lacksErased = page.erased();
         while (page.next().offset() < end) {
             CompletableFuture<FeedPage> next = feed.read(page.next(), last, limitAfter(page), readLevel.level())
                     .toCompletableFuture();
             page.entries().forEach(entry -> write(entry, out));
             page = next.join();
+            lacksErased |= page.erased();
         }
         page.entries().forEach(entry -> write(entry, out));
+        if (lacksErased) {
+            out.flush();
+            shell.note("Erased entries of " + streams + " are left out");
+        }
     }
 
     /** Keeps pages of long messages small. */
@@ -189,7 +196,9 @@ final class ReadEntries implements Callable<Integer> {
                             + entry.message().replace('\n', ' ').replace('\r', ' ') + '}',
                     entry.offset() + 1);
         } else {
-            out.write(isJson || hasData ? json(entry, true) : entry.message(), entry.offset() + 1);
+            out.write(
+                    isJson || hasData ? json(entry, true) : entry.erased() ? ERASED : entry.message(),
+                    entry.offset() + 1);
         }
     }
 
@@ -204,6 +213,12 @@ final class ReadEntries implements Callable<Integer> {
             }
             if (!entry.by().isEmpty()) {
                 json.write("by", entry.by());
+            }
+            if (entry.erased()) {
+                json.write("erased", true);
+            }
+            if (entry.erasure()) {
+                json.write("erasure", true);
             }
         });
     }

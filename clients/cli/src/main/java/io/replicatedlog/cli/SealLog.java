@@ -219,7 +219,7 @@ final class SealLog implements Callable<Integer> {
         if (earlier.isPresent()) {
             throw new CommandFailure("--accept-replaced " + from + " is too high: " + earlier.get());
         }
-        if (!isReplaced && (from == sealer.end() || !differs(from, sealer, feed, head))) {
+        if (!isReplaced && (from == sealer.end() || !needsNewLeaf(from, sealer, feed, head))) {
             throw new CommandFailure("--accept-replaced " + from + " has nothing to accept: no sealed entry differs"
                     + " at that offset. Name the lowest offset that differs, or seal without the option");
         }
@@ -243,6 +243,12 @@ final class SealLog implements Callable<Integer> {
     private static boolean differs(long offset, Sealer sealer, Feed feed, FeedPage head) throws IOException {
         List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
         return !found.isEmpty() && !sealer.hasSealed(found.get(0));
+    }
+
+    /** As {@link #differs}, and also true for an erasure that release 0b6fb25 has sealed as a message. */
+    private static boolean needsNewLeaf(long offset, Sealer sealer, Feed feed, FeedPage head) throws IOException {
+        List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
+        return !found.isEmpty() && (!sealer.hasSealed(found.get(0)) || sealer.lacksErasure(found.get(0)));
     }
 
     private static LeafPages pages(Feed feed, FeedPage head, long from, long end) {

@@ -1,12 +1,17 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.audit.Words;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,6 +20,9 @@ import picocli.CommandLine.Option;
 final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
+
+    /** The wait for the other nodes, which only add lines to a state that is known. */
+    private static final long STORAGE_WAIT_MS = 1_000;
 
     private final Shell shell;
 
@@ -42,6 +50,7 @@ final class ShowStatus implements Callable<Integer> {
                 table(state).writeTo(out);
                 out.write("Log " + text(state, "logId") + ", epoch " + text(state, "epoch") + ": start "
                         + text(state, "start") + ", committed " + text(state, "committed"));
+                erasures(calls, best).forEach(out::write);
             }
         } catch (Lines.ReaderGone e) {
             // The exit status still depends on the log.
@@ -50,6 +59,27 @@ final class ShowStatus implements Callable<Integer> {
             throw new CommandFailure("The log accepts no appends: " + cause);
         });
         return 0;
+    }
+
+    /** A line for each node with pending erasures, and for each one with kept files. */
+    private List<String> erasures(AdminCalls calls, AdminCalls.Answer best) {
+        Map<String, NodeStorage> storages = new ConcurrentSkipListMap<>();
+        NodeStorage.of(best).ifPresent(own -> {
+            storages.put(own.url(), own);
+            NodeStorage.ask(calls, connection.urls(), NodeStorage.nodesOf(best.body()), storages)
+                    .completeOnTimeout(null, STORAGE_WAIT_MS, TimeUnit.MILLISECONDS)
+                    .join();
+        });
+        List<String> lines = new ArrayList<>();
+        for (NodeStorage storage : storages.values()) {
+            if (storage.pendingErasures() > 0) {
+                lines.add(storage.url() + " has "
+                        + Words.count(storage.pendingErasures(), "pending erasure", "pending erasures")
+                        + ", from offset " + storage.erasedBefore() + " on");
+            }
+            storage.keptFilesLine().ifPresent(lines::add);
+        }
+        return lines;
     }
 
     private static Optional<String> obstacle(AdminCalls calls, AdminCalls.Answer best) {

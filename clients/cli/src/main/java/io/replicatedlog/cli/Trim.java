@@ -3,7 +3,6 @@ package io.replicatedlog.cli;
 import io.replicatedlog.cli.audit.Words;
 import jakarta.json.JsonObject;
 import java.io.IOException;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -41,7 +40,7 @@ final class Trim implements Callable<Integer> {
         }
         shell.ending().reached(NOTHING_DELETED);
         AdminCalls calls = new AdminCalls(shell, connection);
-        AdminCalls.Answer state = state(calls);
+        AdminCalls.Answer state = calls.state();
         long oldStart = start(state.body());
         long end = state.body().getJsonNumber("end").longValue();
         // The trim is repeated until its entries are committed, so it must not name entries that are still to come.
@@ -63,24 +62,6 @@ final class Trim implements Callable<Integer> {
         awaitSecondaries(calls, start);
         shell.print("Deleted " + Words.count(count, "entry", "entries") + ". The log starts at offset " + start);
         return 0;
-    }
-
-    /** The first state that a node reports. Waits for nodes that answer, but are not ready. */
-    private AdminCalls.Answer state(AdminCalls calls) throws InterruptedException {
-        long deadlineNanos = System.nanoTime() + connection.timeout().toNanos();
-        while (true) {
-            List<AdminCalls.Answer> answers = calls.states(
-                    answer -> answer.body().getString("mode", "").equals("READ_WRITE") && answer.isOfPrimary());
-            Optional<AdminCalls.Answer> best = calls.best(answers);
-            if (best.isPresent()) {
-                return best.get();
-            }
-            boolean isStarting = answers.stream().anyMatch(answer -> answer.status() != 0 && answer.isTemporary());
-            if (!isStarting || System.nanoTime() - deadlineNanos > 0) {
-                throw AdminCalls.failure(answers);
-            }
-            calls.pause(AdminCalls.cause(answers));
-        }
     }
 
     /** Waits for the given nodes that answer and follow a primary, so that the next read sees the trim. */

@@ -7,6 +7,7 @@ import io.replicatedlog.cli.audit.Evidence;
 import io.replicatedlog.cli.audit.EvidenceException;
 import io.replicatedlog.cli.audit.Leaf;
 import io.replicatedlog.cli.audit.Runs;
+import io.replicatedlog.cli.audit.SealedErasures;
 import io.replicatedlog.cli.audit.VerifierKey;
 import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.client.Feed;
@@ -15,6 +16,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
 import io.replicatedlog.client.LogException;
+import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.log.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -134,16 +136,19 @@ final class VerifyLog implements Callable<Integer> {
             report(directory + ": " + Words.count(evidence.size(), "entry", "entries") + ", signed by "
                     + evidence.signer());
             runs.breaks().forEach(line -> report(directory + ": " + line));
+            SealedErasures erasures = new SealedErasures(evidence, runs);
             for (String copy : copies) {
                 shell.ending().reached("no verdict: the comparison with " + copy + " is incomplete");
-                Comparison comparison = new Comparison(evidence, runs, keptSinceMs, line -> report(copy + ": " + line));
+                Comparison comparison =
+                        new Comparison(evidence, runs, erasures, keptSinceMs, line -> report(copy + ": " + line));
                 try {
                     compare(copy, comparison);
-                    comparison.finish(backup != null);
+                    comparison.finish();
                 } finally {
                     verdict = verdict.and(comparison.verdict());
                 }
             }
+            erasures.listRest(line -> report(directory + ": " + line));
         } catch (EvidenceException e) {
             return fail(DIFFERS, e.getMessage());
         }
@@ -180,7 +185,9 @@ final class VerifyLog implements Callable<Integer> {
                 head = confirmEnd(feed, head, comparison);
             }
             long end = Math.min(head.committed(), comparison.end());
+            comparison.begin(head.committed(), false);
             comparison.trimmedBefore(head.start());
+            LoggedErasures logged = new LoggedErasures(log, Level.COMMITTED);
             LeafPages pages =
                     new LeafPages(feed, Level.COMMITTED, head.next().logId(), head.start(), head.start(), end);
             LongConsumer progress = shell.entryProgress("Verifying " + url, end - head.start());
@@ -188,10 +195,25 @@ final class VerifyLog implements Callable<Integer> {
                 LeafPages.Page page = pages.next();
                 progress.accept(page.start() - head.start());
                 comparison.trimmedBefore(page.start());
-                page.leaves().forEach(comparison::compare);
+                if (page.leaves().stream().anyMatch(comparison::lacksErasure)) {
+                    readErasures(logged, comparison); // after the page, because an erasure may be newer than the head
+                }
+                for (int i = 0; i < page.leaves().size(); i++) {
+                    comparison.compare(
+                            page.leaves().get(i), page.entries().get(i).message());
+                }
             }
             pages.confirmStart();
             reportUnsealed(feed, head, comparison);
+        }
+    }
+
+    /** A node must not hide a blank entry by refusing this read. */
+    private void readErasures(LoggedErasures logged, Comparison comparison) {
+        try {
+            logged.readNew(comparison::noteErasure);
+        } catch (RefusedException e) {
+            comparison.cannotTell("the node does not show its erasures: " + e.getMessage());
         }
     }
 
@@ -204,7 +226,7 @@ final class VerifyLog implements Callable<Integer> {
             from = page.start();
             oldest = page.leaves().stream().findFirst().map(leaf -> Instant.ofEpochMilli(leaf.timestamp()));
         }
-        comparison.unsealed(from, head.committed(), oldest, isOverdue);
+        comparison.unsealed(from, oldest, isOverdue);
     }
 
     /** Only a majority can tell a shortened log from a node that is behind. */
@@ -222,12 +244,19 @@ final class VerifyLog implements Callable<Integer> {
         }
     }
 
-    /** Compares what a restore would store. The first pass finds the end of the last finished transfer. */
+    /** Compares what a restore would store. The first pass finds the end of the last finished transfer, and the erasures. */
     private void compareBackup(Comparison comparison) throws IOException {
         if (Files.exists(backup) && !Files.isRegularFile(backup)) {
             throw new IOException("the backup must be a regular file");
         }
-        BackupFile.Content content = BackupFile.finished(backup, records -> {});
+        BackupFile.Content content = BackupFile.finished(backup, records -> {
+            for (long offset = records.first(); offset < records.end(); offset++) {
+                if (records.kindAt(offset) == Entry.Kind.ERASURE) {
+                    comparison.noteErasure(leaf(records.entryAt(offset)));
+                }
+            }
+        });
+        comparison.begin(content.end(), true);
         long end = Math.min(content.end(), comparison.end());
         comparison.trimmedBefore(content.start());
         LongConsumer progress = shell.entryProgress("Verifying " + backup, content.end() - content.start());
@@ -237,8 +266,7 @@ final class VerifyLog implements Callable<Integer> {
             progress.accept(records.first() - content.start());
             for (Entry entry : records) {
                 if (entry.offset() < end) {
-                    comparison.compare(Leaf.of(entry.offset(), entry.timestamp(), entry.stream(), entry.message())
-                            .by(entry.writer()));
+                    comparison.compare(leaf(entry), entry.message());
                 } else if (entry.offset() == firstUnsealed && firstUnsealed < content.end()) {
                     oldest.set(Instant.ofEpochMilli(entry.timestamp()));
                 }
@@ -249,8 +277,13 @@ final class VerifyLog implements Callable<Integer> {
         } else if (end < comparison.end()) {
             comparison.cannotTell(Words.entries(end, comparison.end()) + " sealed, but the backup ends before");
         } else {
-            comparison.unsealed(firstUnsealed, content.end(), Optional.ofNullable(oldest.get()), isOverdue);
+            comparison.unsealed(firstUnsealed, Optional.ofNullable(oldest.get()), isOverdue);
         }
+    }
+
+    private static Leaf leaf(Entry entry) {
+        return Leaf.of(
+                entry.offset(), entry.timestamp(), entry.stream(), entry.message(), entry.writer(), entry.kind());
     }
 
     private void report(String line) {

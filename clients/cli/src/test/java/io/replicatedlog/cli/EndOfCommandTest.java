@@ -203,6 +203,15 @@ class EndOfCommandTest {
                     "nothing was deleted",
                     box -> box.node.on("/trim", 200, "{'start':5}")),
             new Row(
+                    "erase",
+                    "s",
+                    Work.CHANGE,
+                    true,
+                    "at offset 10",
+                    "Erased the messages",
+                    "nothing was erased",
+                    box -> box.node.on("/erase", 200, "{'offset':10}")),
+            new Row(
                     "backup",
                     "@backup",
                     Work.CHANGE,

@@ -14,11 +14,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /** A node that answers reads of pages from a list, which the test can change as no honest node would. Guarded by its monitor. */
 final class FakeLog implements AutoCloseable {
 
-    record Entry(long timestamp, String stream, String message, String by) {
+    record Entry(long timestamp, String stream, String message, String by, String flag) {
+
+        Entry(long timestamp, String stream, String message, String by) {
+            this(timestamp, stream, message, by, "");
+        }
 
         Entry(long timestamp, String stream, String message) {
             this(timestamp, stream, message, "");
@@ -45,6 +50,7 @@ final class FakeLog implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         server.createContext("/api/v1/entries", this::answer);
+        server.createContext("/api/v1/streams/log:erasures", this::answerErasures);
         server.start();
     }
 
@@ -61,6 +67,31 @@ final class FakeLog implements AutoCloseable {
 
     synchronized void set(int offset, Entry entry) {
         entries.set(offset, entry);
+    }
+
+    synchronized void blank(int offset) {
+        Entry old = entries.get(offset);
+        entries.set(offset, new Entry(old.timestamp(), old.stream(), "", "", "erased"));
+    }
+
+    /** Appends an erasure, and blanks entries. */
+    synchronized void erase(String selection, int... offsets) {
+        entries.add(erasure(entries.size(), selection));
+        IntStream.of(offsets).forEach(this::blank);
+    }
+
+    /** @param selection members in JSON, with single quotes */
+    static Entry erasure(long timestamp, String selection) {
+        String message = ("{" + selection + ",'reason':'request 4711'}").replace("'", "\\'");
+        return new Entry(timestamp, "log:erasures", message, "dpo", "erasure");
+    }
+
+    private synchronized void answerErasures(HttpExchange exchange) throws IOException {
+        List<String> page = IntStream.range((int) start, entries.size())
+                .filter(offset -> entries.get(offset).stream().equals("log:erasures"))
+                .mapToObj(this::json)
+                .toList();
+        send(exchange, 200, page(page, entries.size()));
     }
 
     synchronized void cutTo(int end) {
@@ -92,12 +123,20 @@ final class FakeLog implements AutoCloseable {
     private String page(int from, int limit) {
         List<String> page = new ArrayList<>();
         for (int offset = from; offset < entries.size() && page.size() < Math.min(limit, pageEntries); offset++) {
-            Entry entry = entries.get(offset);
-            page.add("{'offset':" + offset + ",'epoch':1,'timestamp':" + entry.timestamp() + ",'stream':'"
-                    + entry.stream() + "','message':'" + entry.message() + "','by':'" + entry.by() + "'}");
+            page.add(json(offset));
         }
-        return "{'entries':" + page + ",'next':" + (from + page.size()) + ",'start':" + start + ",'committed':"
-                + entries.size() + "}";
+        return page(page, from + page.size());
+    }
+
+    private String page(List<String> page, int next) {
+        return "{'entries':" + page + ",'next':" + next + ",'start':" + start + ",'committed':" + entries.size() + "}";
+    }
+
+    private String json(int offset) {
+        Entry entry = entries.get(offset);
+        return "{'offset':" + offset + ",'epoch':1,'timestamp':" + entry.timestamp() + ",'stream':'" + entry.stream()
+                + "','message':'" + entry.message() + "','by':'" + entry.by() + "'"
+                + (entry.flag().isEmpty() ? "" : ",'" + entry.flag() + "':true") + "}";
     }
 
     private void send(HttpExchange exchange, int status, String json) throws IOException {

@@ -71,6 +71,13 @@ class MistypedArgumentTest {
             new Row("trim", "11", "nothing was deleted"),
             new Row("trim", "1 0", "Unmatched argument"),
             new Row("trim", "3O", "is not a long"),
+            new Row("erase", "--offset 10", "Offset 10 is not committed"),
+            new Row("erase", "*", "a prefix that is not empty"),
+            new Row("erase", "customer 17", "Unmatched argument"),
+            new Row("erase", "customer --offset 1", "Give either"),
+            new Row("erase", "--offset 1 --until 2020-01-01T00:00:00Z", "Give either"),
+            new Row("erase", "mail-* --until 2020", "is not a time"),
+            new Row("erase", "later", "No message", 1),
             new Row("members remove", "http://later", "No member", 1),
             new Row("consumers rewind", "c --to 30 --streams s", "Invalid offset 30"),
             new Row("consumers rewind", "c --to 3", "check the name"),
@@ -153,6 +160,8 @@ class MistypedArgumentTest {
         box.node
                 .on("/trim", 409, "{'type':'urn:replicated-log:problem:beyond-committed'}")
                 .on("/trim", 200, "{'start':30}")
+                .on("/erase", 409, "{'type':'urn:replicated-log:problem:nothing-to-erase','detail':'No message'}")
+                .on("/erase", 200, "{'offset':30}")
                 .on("/cluster/nodes", 404, "{'detail':'No member'}")
                 .on("/cluster/nodes", 200, "{'state':'removed','done':true}")
                 .on("/streams/consumer:c", 200, "{'entries':[],'next':0,'start':0,'committed':10}")

@@ -50,4 +50,7 @@ interface Delivered {
      * @throws LogReplacedException if the log no longer has the last entry that the application has read
      */
     default void receiveExamined(long offset) {}
+
+    /** Handles the report that the node leaves out erased entries among those that follow. */
+    default void receiveErased() {}
 }

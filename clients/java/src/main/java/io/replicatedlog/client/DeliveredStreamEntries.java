@@ -9,6 +9,8 @@ import java.util.List;
  * delivered entry: a node that does not send this entry first has another log. A stream has only committed entries,
  * which no fail-over removes; therefore the subscription then fails with a {@link LogReplacedException}.
  *
+ * <p>If the node leaves out erased entries, the last delivered entry may be one of them, and its absence says nothing.
+ *
  * <p>Offset 0 is an exception. From there a node reports no trim for a stream that has lost all its entries. So if the entry at 0 is
  * missing, the next connection reads a page, which has the start of the log.
  *
@@ -28,6 +30,9 @@ final class DeliveredStreamEntries implements Delivered {
     /** Set until the connection has shown that its log has the last delivered entry. */
     private boolean isComparing;
 
+    /** Set if the node has left out erased entries on this connection. */
+    private boolean lacksErased;
+
     private boolean asksStart;
 
     private boolean mustReconnect;
@@ -46,6 +51,7 @@ final class DeliveredStreamEntries implements Delivered {
     @Override
     public long startConnection() {
         mustReconnect = false;
+        lacksErased = false;
         isComparing = from == last.offset();
         return from;
     }
@@ -67,6 +73,9 @@ final class DeliveredStreamEntries implements Delivered {
             returnToStream();
             return List.of();
         }
+        if (lacksErased && entry.offset() > last.offset()) {
+            isComparing = false;
+        }
         if (isComparing) {
             if (!entry.position().equals(last)) {
                 missLast();
@@ -84,11 +93,16 @@ final class DeliveredStreamEntries implements Delivered {
         if (asksStart) {
             return;
         }
-        if (isComparing && offset >= last.offset()) {
+        if (isComparing && !lacksErased && offset >= last.offset()) {
             missLast();
         } else {
             next = Math.max(next, offset + 1);
         }
+    }
+
+    @Override
+    public void receiveErased() {
+        lacksErased = true;
     }
 
     private void missLast() {

@@ -129,7 +129,7 @@ public class Feed {
     /** Starts again if a trim overtakes the read, so that the result has no gap. */
     private CompletableFuture<FeedPage> all() {
         return page(Bookmark.START, MAX_PAGE_ENTRIES, Level.LINEARIZABLE)
-                .thenCompose(first -> rest(first, first, new ArrayList<>())
+                .thenCompose(first -> rest(first, first, new ArrayList<>(), false)
                         .exceptionallyCompose(failure -> Call.unwrap(failure) instanceof RefusedException refused
                                         && refused.type().equals("trimmed")
                                 ? all()
@@ -137,14 +137,17 @@ public class Feed {
     }
 
     /** Reads up to the committed end of the first page, so that writers cannot keep the read from ending. */
-    private CompletableFuture<FeedPage> rest(FeedPage first, FeedPage latest, List<FeedEvent.Entry> entries) {
+    private CompletableFuture<FeedPage> rest(
+            FeedPage first, FeedPage latest, List<FeedEvent.Entry> entries, boolean lackedErased) {
+        boolean lacksErased = lackedErased || latest.erased();
         entries.addAll(latest.entries());
         if (latest.next().offset() < first.committed()) {
             return page(latest.next(), MAX_PAGE_ENTRIES, Level.LINEARIZABLE)
-                    .thenCompose(next -> rest(first, next, entries));
+                    .thenCompose(next -> rest(first, next, entries, lacksErased));
         }
-        return CompletableFuture.completedFuture(
-                new FeedPage(List.copyOf(entries), latest.next(), first.trimmed(), first.start(), latest.committed()));
+        return CompletableFuture.completedFuture(ReadDetails.ofPage(lacksErased)
+                .attachTo(new FeedPage(
+                        List.copyOf(entries), latest.next(), first.trimmed(), first.start(), latest.committed())));
     }
 
     private CompletableFuture<FeedPage> page(Bookmark from, int limit, Level level) {

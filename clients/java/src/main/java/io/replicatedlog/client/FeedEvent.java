@@ -30,7 +30,23 @@ public sealed interface FeedEvent {
          * the application has constructed. The name is no component, so {@code equals} ignores it.
          */
         public String by() {
-            return EntryWriters.of(this);
+            return ReadDetails.of(this).writer();
+        }
+
+        /**
+         * Returns whether this entry was erased, so that its message is empty. Only reads of the whole log have such entries.
+         * As with {@link #by}, {@code equals} ignores the result.
+         */
+        public boolean erased() {
+            return ReadDetails.of(this).erased();
+        }
+
+        /**
+         * Returns whether this entry is an erasure, whose message selects the erased entries. False for a message that a client
+         * has appended to the stream {@code log:erasures}. As with {@link #by}, {@code equals} ignores the result.
+         */
+        public boolean erasure() {
+            return ReadDetails.of(this).erasure();
         }
 
         /** Parses the message. Empty unless it is one JSON object or array. */

@@ -19,14 +19,20 @@ public record FeedPage(List<FeedEvent.Entry> entries, Bookmark next, boolean tri
         return next.offset() < committed;
     }
 
+    /** Returns whether erased entries are left out of this page. The result is no component, so {@code equals} ignores it. */
+    public boolean erased() {
+        return ReadDetails.of(this).erased();
+    }
+
     /** The part of this page below an offset. */
     FeedPage before(long offset) {
         long end = Math.max(offset, 0);
-        return new FeedPage(
-                entries.stream().filter(entry -> entry.offset() < end).toList(),
-                new Bookmark(next.logId(), Math.min(next.offset(), end)),
-                trimmed,
-                start,
-                Math.min(committed, end));
+        return ReadDetails.of(this)
+                .attachTo(new FeedPage(
+                        entries.stream().filter(entry -> entry.offset() < end).toList(),
+                        new Bookmark(next.logId(), Math.min(next.offset(), end)),
+                        trimmed,
+                        start,
+                        Math.min(committed, end)));
     }
 }

@@ -7,9 +7,12 @@ import io.replicatedlog.client.consumer.ConsumerInstances;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonObjectBuilder;
 import java.net.URLEncoder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -211,6 +214,43 @@ public class LogClient implements AutoCloseable {
                 "/api/v1/streams?prefix=" + URLEncoder.encode(prefix, UTF_8) + "&after="
                         + URLEncoder.encode(after, UTF_8) + "&limit=" + limit,
                 ReplyJson::streams);
+    }
+
+    /**
+     * Erases the messages that a stream, or all streams with a prefix, have so far. This cannot be undone, and needs the role
+     * {@code log-admin}. The call does not wait for pending appends of this client.
+     *
+     * <pre>{@code
+     * log.erase("customer-17", "request 4711");
+     * }</pre>
+     *
+     * @param streams the name of a stream, or the beginning of names followed by {@code *}
+     * @param reason stays in the log for ever; empty for none
+     * @return completes once the erasure is committed. Completes exceptionally with a {@link RefusedException} of the type
+     *     {@code nothing-to-erase} if no message is selected. After an {@link OutcomeUnknownException}, call the method again:
+     *     that refusal then means that the messages are erased
+     */
+    public CompletionStage<Erased> erase(String streams, String reason) {
+        return erase(ClientJson.newObject().add("streams", streams), reason);
+    }
+
+    /**
+     * Erases the messages from before a time, like {@link #erase(String, String)}.
+     *
+     * @param until not in the future
+     */
+    public CompletionStage<Erased> erase(String streams, Instant until, String reason) {
+        return erase(ClientJson.newObject().add("streams", streams).add("until", until.toString()), reason);
+    }
+
+    /** Erases the message of one committed entry, like {@link #erase(String, String)}. */
+    public CompletionStage<Erased> eraseEntry(long offset, String reason) {
+        return erase(ClientJson.newObject().add("offset", offset), reason);
+    }
+
+    private CompletionStage<Erased> erase(JsonObjectBuilder selection, String reason) {
+        byte[] body = selection.add("reason", reason).build().toString().getBytes(UTF_8);
+        return reader.stage(reader.fetch(NodeRequest.change("/api/v1/erase", body), ReplyJson::erased));
     }
 
     /** Returns the feed of all committed entries, with or without a stream. Sends no request. */

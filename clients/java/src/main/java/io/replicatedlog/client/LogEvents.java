@@ -30,6 +30,10 @@ record LogEvents(String path, Delivered delivered, Level level) implements Event
             case "entry" -> delivered.receiveEntry(ReplyJson.entry(event.data()));
             case "cut" -> delivered.receiveCut(ClientJson.number(event.data(), "end"));
             case "trimmed" -> delivered.receiveTrimmed(ClientJson.number(event.data(), "start"));
+            case "erased" -> {
+                delivered.receiveErased();
+                yield List.of();
+            }
             case EventParser.ID -> {
                 delivered.receiveExamined(Long.parseLong(event.data()));
                 yield List.of();

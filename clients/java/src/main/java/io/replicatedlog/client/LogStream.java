@@ -99,7 +99,7 @@ public class LogStream {
      * }</pre>
      *
      * @return {@link FeedPage#trimmed} says that the first entries are missing, or may be. A stream that has lost all
-     *     its entries is like one that never existed
+     *     its entries is like one that never existed. {@link FeedPage#erased} says that erased entries are left out
      */
     public CompletionStage<FeedPage> readAll() {
         return new Feed(reader, Selection.of(name)).readAll();
@@ -109,7 +109,7 @@ public class LogStream {
      * Reads the newest entry of this stream, with the {@linkplain FeedPage#next expected end} for an append that
      * depends on this entry. Needs a primary, like an append.
      *
-     * @return a page with one entry; with none if the stream is empty
+     * @return a page with one entry; with none if the stream is empty, or its newest entry is {@linkplain FeedPage#erased erased}
      */
     public CompletionStage<FeedPage> readLast() {
         return new Feed(reader, Selection.of(name)).readLast();
@@ -145,7 +145,7 @@ public class LogStream {
     /**
      * Reads the newest entry of this stream. Needs a primary, like an append.
      *
-     * @return empty if the stream has no entries
+     * @return empty if the stream has no entries, or its newest entry is erased
      */
     public CompletionStage<Optional<LogEvent.Entry>> last() {
         return reader.get(

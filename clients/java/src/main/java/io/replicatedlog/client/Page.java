@@ -11,4 +11,10 @@ import java.util.List;
  * @param end the end of the log at the requested level
  * @param committed the committed end: a majority of the nodes stores all entries below this offset
  */
-public record Page(List<LogEvent.Entry> entries, long next, long start, long end, long committed) {}
+public record Page(List<LogEvent.Entry> entries, long next, long start, long end, long committed) {
+
+    /** Returns whether erased entries are left out of this page. The result is no component, so {@code equals} ignores it. */
+    public boolean erased() {
+        return ReadDetails.of(this).erased();
+    }
+}

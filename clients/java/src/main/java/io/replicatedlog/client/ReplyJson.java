@@ -20,28 +20,30 @@ final class ReplyJson {
     /** Parses a part of the log or of a stream. The page of a stream has only the committed end. */
     static Page page(Reply reply) {
         JsonObject page = object(reply.body());
-        return new Page(
-                page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
-                        .map(ReplyJson::entry)
-                        .toList(),
-                number(page, "next"),
-                number(page, "start"),
-                number(page, page.containsKey("end") ? "end" : "committed"),
-                number(page, "committed"));
+        return details(page)
+                .attachTo(new Page(
+                        page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
+                                .map(ReplyJson::entry)
+                                .toList(),
+                        number(page, "next"),
+                        number(page, "start"),
+                        number(page, page.containsKey("end") ? "end" : "committed"),
+                        number(page, "committed")));
     }
 
     /** @param isLossUnreported true if any trim may have removed entries from before this page */
     static FeedPage feedPage(Reply reply, String logId, boolean isLossUnreported) {
         JsonObject page = object(reply.body());
         long start = number(page, "start");
-        return new FeedPage(
-                page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
-                        .map(entry -> feedEntry(entry, logId))
-                        .toList(),
-                new Bookmark(logId, number(page, "next")),
-                page.getBoolean("trimmed", isLossUnreported && start > 0),
-                start,
-                number(page, "committed"));
+        return details(page)
+                .attachTo(new FeedPage(
+                        page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
+                                .map(entry -> feedEntry(entry, logId))
+                                .toList(),
+                        new Bookmark(logId, number(page, "next")),
+                        page.getBoolean("trimmed", isLossUnreported && start > 0),
+                        start,
+                        number(page, "committed")));
     }
 
     static FeedEvent.Entry feedEntry(JsonObject entry, String logId) {
@@ -52,7 +54,7 @@ final class ReplyJson {
                 number(entry, "timestamp"),
                 entry.getString("stream", ""),
                 entry.getString("message"));
-        return EntryWriters.attach(parsed, entry.getString("by", ""));
+        return details(entry).attachTo(parsed);
     }
 
     static List<StreamInfo> streams(Reply reply) {
@@ -72,6 +74,16 @@ final class ReplyJson {
                 number(entry, "epoch"),
                 number(entry, "timestamp"),
                 entry.getString("message"));
-        return EntryWriters.attach(parsed, entry.getString("by", ""));
+        return details(entry).attachTo(parsed);
+    }
+
+    private static ReadDetails details(JsonObject read) {
+        return new ReadDetails(
+                read.getString("by", ""), read.getBoolean("erased", false), read.getBoolean("erasure", false));
+    }
+
+    static Erased erased(Reply reply) {
+        JsonObject answer = object(reply.body());
+        return new Erased(number(answer, "offset"), number(answer, "timestamp"), number(answer, "before"));
     }
 }

@@ -167,4 +167,17 @@ class DeliveredStreamEntriesTest {
         } while (any.mustReconnect());
         return reported;
     }
+
+    @Test
+    void shouldContinueAfterAnErasedEntryButNotAfterAnotherOneInItsPlace() {
+        delivered.startConnection();
+        delivered.receiveErased();
+        assertThatThrownBy(() -> delivered.receiveEntry(entry(5, 2))).isInstanceOf(LogReplacedException.class);
+        delivered.receiveExamined(7);
+
+        assertThat(delivered.receiveEntry(entry(9, 1))).containsExactly(entry(9, 1));
+
+        delivered.startConnection();
+        assertThatThrownBy(() -> delivered.receiveEntry(entry(10, 1))).isInstanceOf(LogReplacedException.class);
+    }
 }

@@ -239,4 +239,15 @@ class FeedTest {
         assertThatThrownBy(() -> client.feed().read(Bookmark.START, 1, Level.LOCAL))
                 .isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void shouldSayThatAnyPageOfAStreamLackedErasedEntries() {
+        answer(page(20, "", 10));
+        answer(page(30, ",\"erased\":true"));
+        answer(page(50, "", 40));
+        answer(page(50, "", 40));
+
+        assertThat(join(client.stream("order-17").readAll()).erased()).isTrue();
+        assertThat(join(client.stream("order-17").readAll()).erased()).isFalse();
+    }
 }

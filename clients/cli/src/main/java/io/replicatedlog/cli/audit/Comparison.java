@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -32,6 +33,11 @@ public final class Comparison {
     private final TiledTree tree;
     private final List<Run> runs;
     private final WriterRanges writers;
+    private final SealedErasures erasures;
+
+    /** The erasures of the copy that no leaf has sealed as such. */
+    private final ErasureIndex unsealedErasures = new ErasureIndex();
+
     private final long end;
     private final long keptSinceMs;
     private final Consumer<String> report;
@@ -45,6 +51,22 @@ public final class Comparison {
     private long matches;
     private long differences;
 
+    /** The number of matching entries that are erased. */
+    private long erased;
+
+    /** The number of erased entries that only unsealed erasures select, and the offset of the newest such erasure. */
+    private long erasedUnsealed;
+
+    private long unsealedErasure;
+
+    /** The number of messages that were erased before their seal, in a copy that ends before the erasure. */
+    private long neverSealed;
+
+    /** The committed end of the copy. */
+    private long copyEnd;
+
+    private boolean isBackup;
+
     /** The number of matching entries whose writers are not sealed. */
     private long unsealedWriters;
 
@@ -55,8 +77,10 @@ public final class Comparison {
     private Verdict verdict = Verdict.MATCHES;
 
     /** @param keptSinceMs entries with this timestamp or a later one must not be trimmed */
-    public Comparison(Evidence evidence, Runs runs, long keptSinceMs, Consumer<String> report) throws IOException {
+    public Comparison(Evidence evidence, Runs runs, SealedErasures erasures, long keptSinceMs, Consumer<String> report)
+            throws IOException {
         this.writers = new WriterRanges(evidence);
+        this.erasures = erasures;
         this.tree = evidence.tree();
         this.runs = runs.current();
         this.end = runs.end();
@@ -67,6 +91,30 @@ public final class Comparison {
     /** The offset after the last sealed entry. */
     public long end() {
         return end;
+    }
+
+    /** Describes the copy, before its first entry. A backup may have the messages that its own erasures select. */
+    public void begin(long committedEnd, boolean isOfBackup) {
+        copyEnd = committedEnd;
+        isBackup = isOfBackup;
+    }
+
+    /** Returns whether an entry is erased, and no known erasure selects it. */
+    public boolean lacksErasure(Leaf found) {
+        return found.isErased()
+                && erasures.find(found).isEmpty()
+                && unsealedErasures.find(found).isEmpty();
+    }
+
+    /** Notes an entry of the copy ahead of its turn. An erasure that contradicts its leaf explains no erased entry. */
+    public void noteErasure(Leaf found) {
+        if (found.isErasure()
+                && runs.stream()
+                        .filter(part -> part.offset() <= found.offset() && found.offset() < part.end())
+                        .map(part -> part.indexOf(found.offset()))
+                        .allMatch(index -> writers.excuses(index, Leaf.parse(tree.leaf(index)), found))) {
+            unsealedErasures.add(found);
+        }
     }
 
     /** Notes that the copy has no more entries before this offset. */
@@ -96,7 +144,7 @@ public final class Comparison {
     }
 
     /** Compares the next entry of the copy, which is below {@link #end}. */
-    public void compare(Leaf found) {
+    public void compare(Leaf found, String message) {
         next = found.offset() + 1;
         while (run < runs.size() && runs.get(run).end() <= found.offset()) {
             run++;
@@ -110,20 +158,81 @@ public final class Comparison {
         long index = runs.get(run).indexOf(found.offset());
         byte[] sealed = tree.leaf(index);
         // An invalid name could imitate the line of another leaf.
-        if (Arrays.equals(sealed, found.bytes()) && found.hasValidStream() && found.hasValidWriter()) {
+        if (!found.isErased()
+                && Arrays.equals(sealed, found.bytes())
+                && found.hasValidStream()
+                && found.hasValidWriter()) {
             matches++;
-        } else if (writers.excuses(index, Leaf.parse(sealed), found)) {
+            if (found.isErasure()) {
+                erasures.list(found, message, report);
+            }
+        } else {
+            compareUnequal(index, Leaf.parse(sealed), found);
+        }
+    }
+
+    private void compareUnequal(long index, Leaf sealed, Leaf found) {
+        if (found.isRemainderOf(sealed)) {
+            requireErasure(found);
+        } else if (sealed.isErased() && !found.isErasure() && found.hasTimeAndStreamOf(sealed)) {
+            compareUnerased(found);
+        } else if (!writers.excuses(index, sealed, found)) {
+            entryDiffers(found, "is not what was sealed: " + difference(sealed, found));
+        } else if (found.isErasure()) {
+            cannotTell("entry " + found.offset()
+                    + " is an erasure, but an earlier release sealed it as a message. If no entry"
+                    + " differs and you accept the erasure of " + Words.selection(found)
+                    + ", run audit seal --accept-replaced "
+                    + found.offset());
+        } else {
             matches++;
             unsealedWriters++;
-        } else if (++differences <= MAX_NAMED_DIFFERENCES) {
-            differs("entry " + found.offset() + " is not what was sealed: " + difference(Leaf.parse(sealed), found));
+        }
+    }
+
+    private void requireErasure(Leaf found) {
+        if (erasures.find(found).isPresent()) {
+            matches++;
+            erased++;
+            return;
+        }
+        OptionalLong erasure = unsealedErasures.find(found);
+        if (erasure.isPresent()) {
+            erasedUnsealed++;
+            unsealedErasure = Math.max(unsealedErasure, erasure.getAsLong());
+        } else {
+            entryDiffers(found, "is blank, but no sealed erasure selects it");
+        }
+    }
+
+    /** The evidence has no hash for this message. A restore would erase it, and so would a node that catches up. */
+    private void compareUnerased(Leaf found) {
+        OptionalLong erasure = erasures.find(found);
+        if (erasure.isPresent() && erasure.getAsLong() >= copyEnd) {
+            neverSealed++;
+        } else if (erasure.isPresent() && isBackup) {
+            matches++;
+            erased++;
+        } else {
+            entryDiffers(found, "is not what was sealed: it was erased, and has a message again");
+        }
+    }
+
+    private void entryDiffers(Leaf found, String finding) {
+        if (++differences <= MAX_NAMED_DIFFERENCES) {
+            differs("entry " + found.offset() + " " + finding);
         }
     }
 
     private static String difference(Leaf sealed, Leaf found) {
         StringJoiner parts = new StringJoiner(", ");
         if (!sealed.messageHash().equals(found.messageHash())) {
-            parts.add("another message");
+            parts.add(found.isErased() ? "no message" : "another message");
+        }
+        if (sealed.isErasure() != found.isErasure()) {
+            parts.add(found.isErasure() ? "an erasure in place of a message" : "no erasure any more");
+        } else if (!sealed.erases().equals(found.erases())) {
+            parts.add("an erasure of " + Words.selection(found) + " in place of " + Words.selection(sealed));
         }
         if (sealed.timestamp() != found.timestamp()) {
             parts.add("another time");
@@ -131,7 +240,7 @@ public final class Comparison {
         if (!sealed.stream().equals(found.stream())) {
             parts.add("another stream");
         }
-        if (!sealed.writer().equals(found.writer())) {
+        if (!found.isErased() && !sealed.writer().equals(found.writer())) {
             parts.add("another writer");
         }
         return parts.toString();
@@ -146,11 +255,10 @@ public final class Comparison {
      * Reports the entries after the last sealed one.
      *
      * @param from the first of them that the copy has; at least {@link #end}
-     * @param copyEnd the committed end of the copy
      * @param oldest the time of the entry at {@code from}; empty if there is none
      * @param isOverdue tests the time of an entry; empty if entries may wait for ever
      */
-    public void unsealed(long from, long copyEnd, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
+    public void unsealed(long from, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
         if (isOverdue
                 .filter(test -> from > end || oldest.filter(test).isPresent())
                 .isPresent()) {
@@ -175,11 +283,18 @@ public final class Comparison {
     }
 
     /**
-     * Reports the numbers. Entries inside an accepted gap are no difference: a secondary trims later than the primary.
-     *
-     * @param isBackup whether the copy may be older than the trim that made a gap
+     * Reports the numbers. Entries inside an accepted gap are no difference: a secondary trims later than the primary, and a
+     * backup may be older than the trim.
      */
-    public void finish(boolean isBackup) {
+    public void finish() {
+        if (erasedUnsealed > 0) {
+            cannotTell(Words.count(erasedUnsealed, "entry is", "entries are") + " erased, but the erasure at offset "
+                    + unsealedErasure + " is not sealed yet; run audit seal, and verify again");
+        }
+        if (neverSealed > 0) {
+            cannotTell(Words.count(neverSealed, "message was", "messages were")
+                    + " erased before any seal, and this copy ends before the erasure");
+        }
         if (unsealed > 0) {
             String line = Words.count(unsealed, "entry is", "entries are")
                     + " in an accepted gap and not sealed, from offset " + firstUnsealed + " on";
@@ -195,6 +310,7 @@ public final class Comparison {
         }
         if (matches + differences > 0) {
             report.accept(Words.count(matches, "entry matches", "entries match")
+                    + (erased == 0 ? "" : ", " + Words.count(erased) + " of them erased")
                     + (differences == 0 ? "" : "; " + Words.count(differences, "differs", "differ")));
         } else if (verdict == Verdict.MATCHES) {
             cannotTell("no sealed entry is left to check");

@@ -125,7 +125,11 @@ public final class Evidence {
             if (index % Tile.FULL == 0) {
                 progress.accept(index);
             }
-            runs.add(Leaf.offsetOf(tree.leaf(index)));
+            byte[] leaf = tree.leaf(index);
+            runs.add(Leaf.offsetOf(leaf));
+            if (Leaf.isErasure(leaf)) {
+                runs.markErasure();
+            }
         }
         return runs;
     }
@@ -160,6 +164,10 @@ public final class Evidence {
     /** The newest leaf with this offset. */
     Optional<Leaf> leafAt(long offset) throws IOException {
         return indexOf(offset).stream().mapToObj(tree::leaf).map(Leaf::parse).findFirst();
+    }
+
+    public Leaf leaf(long index) {
+        return Leaf.parse(tree.leaf(index));
     }
 
     /** The text of a {@link Receipt}. */

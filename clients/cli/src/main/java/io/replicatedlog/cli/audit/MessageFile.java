@@ -23,6 +23,10 @@ public final class MessageFile {
      * @throws EvidenceException if the file differs in any other way
      */
     public static boolean compare(Path file, Leaf leaf) {
+        if (leaf.isErased()) {
+            throw new EvidenceException(
+                    "Entry " + leaf.offset() + " was erased before it was sealed, so its receipt proves no message");
+        }
         byte[] bytes = SavedText.bytes(file, MAX_BYTES);
         if (isMessage(bytes, leaf)) {
             return true;

@@ -3,8 +3,10 @@ package io.replicatedlog.cli.audit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -32,6 +34,7 @@ public final class Runs {
     private record Start(long index, long offset) {}
 
     private final List<Start> starts = new ArrayList<>();
+    private final NavigableSet<Long> erasures = new TreeSet<>();
     private long size;
     private long end;
 
@@ -42,6 +45,16 @@ public final class Runs {
         }
         size++;
         end = offset + 1;
+    }
+
+    /** Notes that the last added leaf is an erasure. */
+    void markErasure() {
+        erasures.add(size - 1);
+    }
+
+    /** The indexes of the marked leaves. The {@link #text} does not have them. */
+    NavigableSet<Long> erasures() {
+        return erasures;
     }
 
     /** The offset after that of the last leaf; 0 without leaves. */

@@ -100,12 +100,19 @@ public final class Sealer implements Closeable {
         return evidence.leafAt(offset);
     }
 
-    /** Returns whether an entry is what the newest committed leaf with its offset has sealed. */
+    /** Returns whether an entry is what the newest committed leaf with its offset has sealed, or its erased remainder. */
     public boolean hasSealed(Leaf found) throws IOException {
         Optional<Leaf> sealed = leafAt(found.offset());
         return sealed.isPresent()
                 && (sealed.get().equals(found)
+                        || found.isRemainderOf(sealed.get())
                         || writers.excuses(evidence.indexOf(found.offset()).orElseThrow(), sealed.get(), found));
+    }
+
+    /** Returns whether an entry is an erasure, but its newest committed leaf does not say so. */
+    public boolean lacksErasure(Leaf found) throws IOException {
+        return found.isErasure()
+                && leafAt(found.offset()).filter(Leaf::isErasure).isEmpty();
     }
 
     /** Empty if the id is unknown. */

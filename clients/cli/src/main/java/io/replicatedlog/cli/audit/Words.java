@@ -21,4 +21,13 @@ public final class Words {
     public static String entries(long from, long end) {
         return end - from == 1 ? "entry " + from + " was" : "entries " + from + " to " + (end - 1) + " were";
     }
+
+    /** Like {@code entry 4}, or {@code mail-* before offset 9}. */
+    public static String selection(Leaf erasure) {
+        return erasure.selection()
+                .map(selection -> selection.isOfOneEntry()
+                        ? "entry " + (selection.before() - 1)
+                        : selection.streams() + " before offset " + selection.before())
+                .orElse("nothing");
+    }
 }

@@ -36,9 +36,9 @@ final class WriterRanges {
         return range != null && index < range.getValue();
     }
 
-    /** Returns whether an entry differs from the leaf at an index only by a writer that the sealing program did not know. */
+    /** Returns whether an entry differs from the leaf at an index only by what the sealing program did not know: a writer, or being an erasure. */
     boolean excuses(long index, Leaf sealed, Leaf found) {
-        return !has(index) && sealed.equals(found.by(""));
+        return !has(index) && sealed.equals(found.plain());
     }
 
     /** @param index above all others */

@@ -2,6 +2,7 @@ package io.replicatedlog.cli.audit;
 
 import static org.assertj.core.api.Assertions.fail;
 
+import io.replicatedlog.log.Entry.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,15 @@ record SampleEvidence(Path directory, Path keyFile, VerifierKey verifier) {
     }
 
     static Leaf leaf(long offset) {
+        if (offset % 11 == 7) {
+            return Leaf.of(
+                    offset,
+                    1_000 + offset,
+                    "log:erasures",
+                    "{\"streams\":\"order-*\",\"before\":7}",
+                    "dpo",
+                    Kind.ERASURE);
+        }
         return Leaf.of(offset, 1_000 + offset, offset % 3 == 0 ? "" : "order-" + offset, "message " + offset)
                 .by(offset % 5 == 0 ? "service " + offset : "");
     }

@@ -205,6 +205,18 @@ final class Backlog {
         return why + "; next attempt in " + waitMs / 1_000 + " s";
     }
 
+    /** Forgets an entry that waits for its next attempt. @return false if the entry is not the next one to deliver */
+    boolean skip(FeedEvent.Entry entry) {
+        if (waiting.isEmpty() || !waiting.getFirst().entry().equals(entry)) {
+            return false;
+        }
+        waitingCharacters -= waiting.remove().characters;
+        if (open.isEmpty()) {
+            handledEnd = entry.offset() + 1;
+        }
+        return true;
+    }
+
     /** Makes the last open entry wait again. */
     private void putBack(Retry retry) {
         Attempt last = open.removeLast();

@@ -249,9 +249,17 @@ final class ConsumerRules {
         if (!page.entries().isEmpty()) {
             observe(page.entries().get(0).offset(), page.entries().get(0).message());
         } else if (page.next().offset() >= expected.offset()) {
-            // The consumer is new, or its position was trimmed. Nothing from the log's start on is stored as handled.
+            // The consumer is new, or its position was trimmed or erased. Nothing from the log's start on is stored as
+            // handled.
             if (backlog.savedEnd() < page.start()) { // another owner may have handled these entries
                 restart(backlog.generation(), backlog.savedEnd());
+            }
+            if (page.erased() && page.next().offset() > expected.offset()) {
+                report(
+                        WARNING,
+                        "has no position, because that was erased; it continues at offset "
+                                + Math.max(backlog.savedEnd(), page.start()) + ", and may repeat entries",
+                        null);
             }
             expected = page.next();
             obstacle = null;
@@ -487,7 +495,17 @@ final class ConsumerRules {
     }
 
     void fail(Attempt attempt, String error, Throwable cause) {
-        backlog.fail(attempt, error, world.nowMs()).ifPresent(text -> warnOfEntry(text, cause));
+        backlog.fail(attempt, error, world.nowMs()).ifPresent(text -> {
+            warnOfEntry(text, cause);
+            world.ifErased(attempt.entry(), () -> skipErased(attempt.entry()));
+        });
+    }
+
+    /** An erasure must also end the attempts with the copy that this instance has read before. */
+    private void skipErased(FeedEvent.Entry entry) {
+        if (backlog.skip(entry)) {
+            report(INFO, "skips the entry at offset " + entry.offset() + ", which was erased", null);
+        }
     }
 
     private void warnOfEntry(String text, Throwable cause) {

@@ -136,7 +136,7 @@ public final class Consumers {
         Optional<FeedEvent.Entry> entry = last.entries().stream().findFirst();
         Optional<StoredPosition> old = entry.flatMap(one -> StoredPosition.parse(one.offset(), one.message()));
         // No generation is above the offset of its entry, so the end of the log is above every unknown one.
-        long unknown = entry.isEmpty() && last.start() == 0 ? 0 : last.committed();
+        long unknown = entry.isEmpty() && !last.erased() && last.start() == 0 ? 0 : last.committed();
         return new StoredPosition(
                 streams.or(() -> old.map(StoredPosition::streams))
                         .orElseThrow(() -> new IllegalArgumentException(

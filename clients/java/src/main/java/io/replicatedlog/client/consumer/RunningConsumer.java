@@ -336,6 +336,19 @@ final class RunningConsumer implements LogConsumer {
         }
 
         @Override
+        public void ifErased(FeedEvent.Entry entry, Runnable action) {
+            Bookmark at = new Bookmark(entry.logId(), entry.offset());
+            send(
+                    () -> log.feed(entry.stream()).read(at, 1, io.replicatedlog.client.Level.COMMITTED),
+                    page -> {
+                        if (page.erased() && !page.entries().contains(entry)) {
+                            action.run();
+                        }
+                    },
+                    failure -> {});
+        }
+
+        @Override
         public void append(
                 List<Output> output,
                 String position,

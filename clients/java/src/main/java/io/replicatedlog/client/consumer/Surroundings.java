@@ -21,6 +21,9 @@ interface Surroundings {
     /** Returns the time of a monotonic clock, from 0. */
     long nowMs();
 
+    /** Asks the log about an entry, and runs the action if the entry is erased. A failed request has no effect. */
+    void ifErased(FeedEvent.Entry entry, Runnable action);
+
     /** Reads the newest entry of the position's stream, linearizably. */
     void readPosition(Consumer<FeedPage> answer, Consumer<Failure> failure);
 

@@ -153,6 +153,11 @@ final class SimulatedInstance implements Surroundings {
         });
     }
 
+    @Override
+    public void ifErased(FeedEvent.Entry entry, Runnable action) {
+        // The simulated log has no erasures.
+    }
+
     /** A late answer is also what a repeated key gets: the first outcome, whatever has happened since. */
     @Override
     public void append(

@@ -187,6 +187,9 @@ public final class PageConnection implements Connection {
                     && !reply.logId().isEmpty();
             uncertainEpoch = isCertain ? -1 : ClientJson.number(last, "epoch");
         }
+        if (page.getBoolean("erased", false)) {
+            events.add(new Event("erased", "{}"));
+        }
         entries.forEach(entry -> events.add(new Event("entry", entry.toString())));
         from = Math.max(from, ClientJson.number(page, "next"));
         events.add(new Event(EventParser.ID, Long.toString(from - 1)));

@@ -38,6 +38,12 @@ public record NodeRequest(
         return new NodeRequest(path, null, OptionalLong.empty(), false, OptionalLong.empty(), logId, "", new byte[0]);
     }
 
+    /** Creates a request that appends an entry of the log's own, and has no key. */
+    public static NodeRequest change(String path, byte[] json) {
+        return new NodeRequest(
+                path, "", OptionalLong.empty(), false, OptionalLong.empty(), "", "application/json", json);
+    }
+
     public boolean isAppend() {
         return key != null;
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.Test;
 
-class EntryWritersTest {
+class ReadDetailsTest {
 
     private static LogEvent.Entry read(String more) {
         return ReplyJson.entry("{\"offset\":1,\"epoch\":2,\"timestamp\":3,\"message\":\"m\"" + more + "}");

@@ -7,34 +7,38 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The writers of the entries that the client has read, for as long as each entry is reachable. The entries are released records:
- * another component would break the record patterns of applications, and their comparisons with entries that they construct.
- * Thread-safe.
+ * Members of an entry or a page that the client has read, kept for as long as that object is reachable. Entries and pages are
+ * released records: another component would break the record patterns of applications, and their comparisons with records that
+ * they construct. Thread-safe.
+ *
+ * @param writer empty for none
+ * @param erased for a page, true if erased entries are left out
  */
-final class EntryWriters {
+record ReadDetails(String writer, boolean erased, boolean erasure) {
 
-    private static final Map<Key, String> WRITERS = new ConcurrentHashMap<>();
+    private static final ReadDetails NONE = new ReadDetails("", false, false);
+    private static final Map<Key, ReadDetails> ATTACHED = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Record> COLLECTED = new ReferenceQueue<>();
 
-    private EntryWriters() {}
-
-    /** @param writer empty for none */
-    static <E extends Record> E attach(E entry, String writer) {
-        for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
-            WRITERS.remove(key);
-        }
-        if (!writer.isEmpty()) {
-            WRITERS.put(new Key(entry, COLLECTED), writer);
-        }
-        return entry;
+    static ReadDetails ofPage(boolean erased) {
+        return new ReadDetails("", erased, false);
     }
 
-    /** Empty for none. */
-    static String of(Record entry) {
+    <R extends Record> R attachTo(R read) {
+        for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
+            ATTACHED.remove(key);
+        }
+        if (!writer.isEmpty() || erased || erasure) {
+            ATTACHED.put(new Key(read, COLLECTED), this);
+        }
+        return read;
+    }
+
+    static ReadDetails of(Record read) {
         try {
-            return WRITERS.getOrDefault(new Key(entry, null), "");
+            return ATTACHED.getOrDefault(new Key(read, null), NONE);
         } finally {
-            Reference.reachabilityFence(entry);
+            Reference.reachabilityFence(read);
         }
     }
 

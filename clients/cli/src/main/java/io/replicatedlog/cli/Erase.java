@@ -1,0 +1,217 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.AdminCalls.Answer;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogException;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.StreamName;
+import jakarta.json.JsonObject;
+import java.io.IOException;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "erase", description = "Erase the messages of a stream or a prefix, or one message.")
+final class Erase implements Callable<Integer> {
+
+    private static final String NOTHING_ERASED = "nothing was erased";
+
+    private final Shell shell;
+
+    @Mixin
+    Connection connection;
+
+    @Parameters(arity = "0..1", paramLabel = "STREAM", description = "A stream, or a prefix like 'mail-*'.")
+    String streams;
+
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "Only entries from before a time, such as 2026-09-01T00:00:00Z.")
+    OffsetDateTime until;
+
+    @Option(names = "--offset", paramLabel = "OFFSET", description = "One entry, in place of STREAM.")
+    Long offset;
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Stays in the log, and cannot be erased.")
+    String reason = "";
+
+    @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")
+    boolean isWaiting;
+
+    @Option(names = "--json", description = "Write the result as a JSON object.")
+    boolean isJson;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask on a terminal.")
+    boolean isConfirmed;
+
+    Erase(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        requireSelection();
+        shell.ending().reached(NOTHING_ERASED);
+        AdminCalls calls = new AdminCalls(shell, connection);
+        Answer state = calls.state();
+        long committed = state.body().getJsonNumber("committed").longValue();
+        // The request is repeated until its entry is committed, so it must not name an entry that is still to come.
+        if (offset != null && offset >= committed) {
+            throw new CommandFailure("Offset " + offset + " is not committed: the log ends at " + committed + " at "
+                    + state.node() + "; " + NOTHING_ERASED);
+        }
+        if (!isConfirmed
+                && !shell.confirms("Erase " + selection() + " at " + state.node() + "? This cannot be undone.")) {
+            throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
+        }
+        Answer answer = calls.request("POST", "/api/v1/erase", body(), any -> true);
+        long last =
+                answer.isSuccess() ? answer.body().getJsonNumber("offset").longValue() : earlierErasure(calls, answer);
+        String done = answer.isSuccess()
+                ? "Erased " + selection() + ". The erasure is at offset " + last
+                : "An earlier request has erased " + selection();
+        shell.ending()
+                .reached("the messages are hidden, but files may still have them; repeat the command with --wait");
+        if (!isJson) {
+            shell.print(done);
+        }
+        List<String> nodes = NodeStorage.nodesOf(state.body());
+        Map<String, NodeStorage> storages = storages(calls, nodes, last);
+        List<String> silent =
+                nodes.stream().filter(node -> !storages.containsKey(node)).toList();
+        if (isJson) {
+            shell.print(json(answer, storages, silent, last));
+        } else {
+            report(storages, silent);
+        }
+        return 0;
+    }
+
+    private void requireSelection() {
+        if ((streams == null) == (offset == null) || offset != null && until != null) {
+            throw connection.misuse("Give either STREAM, optionally with --until, or --offset");
+        }
+        if (offset != null && offset < 0) {
+            throw connection.misuse("--offset must be at least 0");
+        }
+        if (streams != null && !Erasure.isSelection(streams)) {
+            throw connection.misuse("STREAM must be a name, or a prefix that is not empty with * behind it; a name has "
+                    + StreamName.ALLOWED);
+        }
+    }
+
+    private String selection() {
+        if (offset != null) {
+            return "the message at offset " + offset;
+        }
+        return "the messages of " + (streams.endsWith("*") ? "all streams " : "the stream ") + streams
+                + (until == null ? "" : " from before " + until.toInstant());
+    }
+
+    private String body() {
+        return JsonLine.of(json -> {
+            if (offset != null) {
+                json.write("offset", offset);
+            } else {
+                json.write("streams", streams);
+            }
+            if (until != null) {
+                json.write("until", until.toInstant().toString());
+            }
+            json.write("reason", reason);
+        });
+    }
+
+    /**
+     * Accepts a refusal if {@code --wait} repeats an earlier request. A mistyped name gets the same refusal, but has no erasure.
+     *
+     * @return no erasure of the selected messages is above this offset
+     */
+    private long earlierErasure(AdminCalls calls, Answer refusal) throws InterruptedException {
+        if (!isWaiting || !refusal.type().equals(AdminCalls.NOTHING_TO_ERASE)) {
+            throw AdminCalls.failure(List.of(refusal));
+        }
+        if (offset != null) {
+            return calls.state().body().getJsonNumber("committed").longValue() - 1;
+        }
+        AtomicLong newest = new AtomicLong(-1);
+        try (LogClient log = connection.client().build()) {
+            new LoggedErasures(log, Level.LINEARIZABLE)
+                    .readNew(erasure -> erasure.selection()
+                            .filter(selection -> selection.streams().equals(streams))
+                            .ifPresent(same -> newest.set(erasure.offset())));
+        } catch (LogException e) {
+            throw new CommandFailure(refusal.cause() + ". Cannot look for an earlier erasure: " + e.getMessage(), e);
+        }
+        if (newest.get() < 0) {
+            throw AdminCalls.failure(List.of(refusal));
+        }
+        return newest.get();
+    }
+
+    /** The nodes that answer. With {@code --wait}, each of them has finished the erasures up to an offset. */
+    private Map<String, NodeStorage> storages(AdminCalls calls, List<String> nodes, long last)
+            throws InterruptedException {
+        long sinceNanos = System.nanoTime();
+        while (true) {
+            Map<String, NodeStorage> storages = new ConcurrentSkipListMap<>();
+            NodeStorage.ask(calls, connection.urls(), nodes, storages).join();
+            List<String> late = storages.values().stream()
+                    .filter(storage -> storage.erasedBefore() <= last)
+                    .map(NodeStorage::url)
+                    .toList();
+            if (!isWaiting || late.isEmpty() && !storages.isEmpty()) {
+                return storages;
+            }
+            String cause = "The messages are hidden, but "
+                    + (late.isEmpty()
+                            ? "no node reports on its files"
+                            : "still in the files of " + String.join(", ", late));
+            if (late.isEmpty()
+                    || connection.timeoutSeconds != null
+                            && System.nanoTime() - sinceNanos
+                                    > connection.timeout().toNanos()) {
+                throw new CommandFailure(cause + "; repeat the command to wait again");
+            }
+            calls.pause(cause);
+        }
+    }
+
+    private void report(Map<String, NodeStorage> storages, List<String> silent) {
+        if (isWaiting) {
+            shell.print("The messages are gone from the log files of " + String.join(", ", storages.keySet()));
+        }
+        storages.values().forEach(storage -> storage.keptFilesLine().ifPresent(shell::print));
+        silent.forEach(node -> shell.print(node + " did not answer, and may still have the messages"));
+    }
+
+    private static String json(Answer answer, Map<String, NodeStorage> storages, List<String> silent, long last) {
+        JsonObject erasure = answer.body();
+        return JsonLine.of(json -> {
+            if (answer.isSuccess()) {
+                List.of("offset", "timestamp", "before").forEach(name -> json.write(name, erasure.get(name)));
+            }
+            json.writeStartArray("nodes");
+            for (NodeStorage storage : storages.values()) {
+                json.writeStartObject().write("url", storage.url()).write("done", storage.erasedBefore() > last);
+                json.writeStartArray("keptFiles");
+                storage.keptFiles().forEach(json::write);
+                json.writeEnd().writeEnd();
+            }
+            json.writeEnd().writeStartArray("unanswered");
+            silent.forEach(json::write);
+            json.writeEnd();
+        });
+    }
+}

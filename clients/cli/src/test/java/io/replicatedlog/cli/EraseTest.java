@@ -1,0 +1,142 @@
+package io.replicatedlog.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.cli.Sandbox.Result;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command {@code erase}, and what other commands show of erasures. The commands get only the URL of the primary. */
+@Timeout(60)
+class EraseTest {
+
+    private static final String ERASED = "{'offset':10,'timestamp':5,'before':10}";
+
+    @TempDir
+    private Path folder;
+
+    private final StubNode primary = new StubNode();
+    private final StubNode secondary = new StubNode();
+    private final StubNode starting = new StubNode();
+    private Sandbox box;
+
+    @BeforeEach
+    void open() {
+        box = new Sandbox(folder);
+        box.url = primary.url();
+        state(primary, 0, 11, "");
+        state(secondary, 1, 10, "'cut-1'");
+        starting.on("/cluster", 503, "{}");
+    }
+
+    @AfterEach
+    void close() {
+        List.of(primary, secondary, starting).forEach(StubNode::close);
+        box.close();
+    }
+
+    private void state(StubNode node, int pending, long erasedBefore, String kept) {
+        node.on("/cluster", 200, """
+                {'role':'PRIMARY','url':'%s','mode':'READ_WRITE','end':10,'committed':10,'secondaries':[],
+                'members':['%s','%s'],'learners':['%s'],'storage':{'pendingErasures':%s,'erasedBefore':%s,'keptFiles':[%s]}}""".formatted(
+                        node.url(), primary.url(), secondary.url(), starting.url(), pending, erasedBefore, kept));
+    }
+
+    private Result run(String line) {
+        return box.run(line, InputStream.nullInputStream());
+    }
+
+    private List<String> sent() {
+        return primary.requests.stream()
+                .filter(request -> request.line().startsWith("POST"))
+                .map(StubNode.Request::body)
+                .toList();
+    }
+
+    @Test
+    void shouldWaitForEachNodeAndNameWhatIsLeft() {
+        primary.on("/erase", 200, ERASED);
+        state(secondary, 0, 11, "'cut-2'");
+
+        assertThat(box.succeed("erase mail-* --until 2026-09-01T02:00:00+02:00 --reason 4711 --wait"))
+                .contains(
+                        "The erasure is at offset 10\n",
+                        secondary.url() + " keeps files that no erasure changes; delete them: cut-2\n",
+                        starting.url() + " did not answer");
+        assertThat(sent())
+                .containsExactly("{\"streams\":\"mail-*\",\"until\":\"2026-09-01T00:00:00Z\",\"reason\":\"4711\"}");
+    }
+
+    @Test
+    void shouldNameTheNodeThatIsNotDone() {
+        primary.on("/erase", 200, ERASED);
+
+        assertThat(box.succeed("erase --offset 3 --json"))
+                .hasLineCount(1)
+                .contains("{\"offset\":10,", secondary.url() + "\",\"done\":false,\"keptFiles\":[\"cut-1\"]");
+        Result late = run("erase --offset 3 --wait --timeout 1");
+        assertThat(late.err()).contains("still in the files of " + secondary.url());
+        assertThat(late.status()).isOne();
+        assertThat(box.succeed("status"))
+                .contains(secondary.url() + " has 1 pending erasure, from offset 10 on", "cut-1");
+    }
+
+    @Test
+    void shouldWaitForAnEarlierErasureButNotForAMistypedName() {
+        primary.on("/erase", 409, "{'type':'" + AdminCalls.NOTHING_TO_ERASE + "','detail':'No message'}")
+                .on("/streams/log:erasures", 200, """
+                        {'entries':[{'offset':10,'epoch':1,'timestamp':5,'stream':'log:erasures','erasure':true,
+                        'message':'{\\'streams\\':\\'a\\',\\'before\\':10}'}],'next':11,'start':0,'committed':11}""");
+        state(secondary, 0, 11, "'cut-2'");
+
+        assertThat(box.succeed("erase a --wait")).contains("An earlier request has erased", "cut-2");
+        assertThat(List.of(run("erase b --wait"), run("erase a")))
+                .containsOnly(new Result(1, "", "replicated-log: No message\n"));
+    }
+
+    @Test
+    void shouldAskOnATerminal() {
+        primary.on("/erase", 200, ERASED);
+
+        assertThat(onTerminal("n", "erase", "a"))
+                .contains("Erase the messages of the stream a at", "[y/N]", "Not confirmed");
+        assertThat(sent()).isEmpty();
+        assertThat(onTerminal("y", "erase", "a")).contains("Erased");
+        assertThat(onTerminal("n", "erase", "a", "--yes")).contains("Erased").doesNotContain("[y/N]");
+    }
+
+    private String onTerminal(String answer, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        InputStream in = new ByteArrayInputStream((answer + "\n").getBytes(UTF_8));
+        Program.run(new Shell(in, out, out, Map.of("REPLICATEDLOG_URL", box.url), any -> true), arguments);
+        return out.toString(UTF_8);
+    }
+
+    @Test
+    void shouldReadErasedEntriesAsSuchAndImportThemAsMessages() {
+        String range = "'next':2,'start':0,'committed':2";
+        primary.on(
+                        "/entries",
+                        200,
+                        "{'entries':[{'offset':0,'epoch':1,'timestamp':5,'message':'','erased':true},"
+                                + "{'offset':1,'epoch':1,'timestamp':5,'message':'m','erasure':true}]," + range + "}")
+                .on("/streams/a", 200, "{'entries':[],'erased':true," + range + "}");
+
+        assertThat(box.succeed("read")).isEqualTo("(erased)\nm\n");
+        assertThat(run("read a")).isEqualTo(new Result(0, "", "Erased entries of a are left out\n"));
+        String exported = box.succeed("read --json");
+        assertThat(exported).contains("\"erased\":true}\n", "\"erasure\":true}\n");
+        assertThat(exported.lines().map(ExportedEntry::parse))
+                .containsExactly(new ExportedEntry("", ""), new ExportedEntry("", "m"));
+    }
+}
