@@ -203,8 +203,9 @@ final class Call {
         return asksForRedirect(mayForward) ? variant.withRedirect() : variant;
     }
 
+    /** Only the route of appends redirects. An erasure, which has no key, is always forwarded. */
     private boolean asksForRedirect(boolean mayForward) {
-        return isAppend && shared == null && !mayForward;
+        return isAppend && shared == null && !request.key().isEmpty() && !mayForward;
     }
 
     private void handleFailure(int node, Throwable thrown, long tookMs, boolean mayHaveBeenStored) {
