@@ -59,8 +59,9 @@ class ShopIT {
     private static final int LOG_PORT = 18_940;
     private static final int SHOP_PORT = 18_950;
     private static final String SHOP = "examples/shop/shop";
-    private static final String PROGRAM = "'" + Path.of(System.getProperty("java.home"), "bin", "java")
-            + "' -XX:TieredStopAtLevel=1 -jar target/replicated-log.jar";
+    private static final String PROGRAM =
+            "REPLICATEDLOG_TOKEN=$TOKEN '" + Path.of(System.getProperty("java.home"), "bin", "java")
+                    + "' -XX:TieredStopAtLevel=1 -jar target/replicated-log.jar";
     private static final Path FILES = Path.of("target", "system-tests", "shop").toAbsolutePath();
     private static final Path KEY = FILES.resolveSibling("shop-issuer.pem");
     private static final Path SERVERS = FILES.resolve("shop/servers");
@@ -239,7 +240,7 @@ class ShopIT {
         cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/next; ship next", "placed\nshipped"));
         assertThat(run(seal + "; " + audit.formatted("verify") + urls))
                 .containsPattern(
-                        "erasure \\d+ of order-gone before offset \\d+, at \\S+ without a writer; reason: request 4711")
+                        "erasure \\d+ of order-gone before offset \\d+, at \\S+ by operator; reason: request 4711")
                 .contains("3 of them erased");
     }
 
