@@ -65,9 +65,12 @@ public final class ErasureRequests {
         if (!selections.hasMessage(erasure, 0)) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE,
-                    "The log has no message of " + streams
-                            + until.map(time -> " from before " + time).orElse("")
-                            + ": there never was one, or all are erased or trimmed");
+                    selections.lacksStreams(erasure)
+                            ? "The log has no stream " + streams
+                                    + ": check the name, unless all its entries are trimmed"
+                            : "No message of " + streams
+                                    + until.map(time -> " from before " + time + " is left, or there never was one")
+                                            .orElse(" is left: all are erased or trimmed"));
         }
         return append(erasure, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), cause, logId);
     }

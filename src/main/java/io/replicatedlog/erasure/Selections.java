@@ -50,6 +50,17 @@ record Selections(Log log, NamedStreams streams) {
         }
     }
 
+    /** Returns true if the log certainly has no stream that the erasure names. */
+    boolean lacksStreams(Erasure erasure) {
+        try {
+            return streams.list(erasure.prefix().orElse(erasure.streams()), "", 1).stream()
+                    .noneMatch(first ->
+                            erasure.prefix().isPresent() || first.name().equals(erasure.streams()));
+        } catch (IndexBehindException | StorageException e) {
+            return false;
+        }
+    }
+
     /** How far the last erasure of the same prefix reached. So expiry does not read the whole log each time. */
     private long erasedBefore(String prefix, long until) {
         long[] offsets = log.erasures(0, until);

@@ -189,6 +189,10 @@ class ErasingNodeTest {
         for (String streams : List.of("customer-1", "customer-*", "unknown", Erasure.STREAM)) {
             assertRefused(Reason.NOTHING_TO_ERASE, () -> erase(streams));
         }
+        assertThatThrownBy(() -> erase("customer-1")).hasMessageContaining("all are erased");
+        assertThatThrownBy(() -> erase("customer-*")).hasMessageContaining("all are erased");
+        assertThatThrownBy(() -> erase("customer-")).hasMessageContaining("check the name");
+        assertThatThrownBy(() -> erase("custmer-*")).hasMessageContaining("check the name");
         assertThat(node.storage().log().end()).isEqualTo(2);
     }
 

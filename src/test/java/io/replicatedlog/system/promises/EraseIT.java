@@ -80,7 +80,7 @@ class EraseIT {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {'streams':'unknown'}                                 | nothing-to-erase | no message of unknown
+            {'streams':'unknown'}                                 | nothing-to-erase | has no stream unknown
             {'offset':1000000}                                    | beyond-committed | committed only up to
             {'streams':'*'}                                       | invalid-stream   | not empty
             {'streams':''}                                        | invalid-stream   | not empty

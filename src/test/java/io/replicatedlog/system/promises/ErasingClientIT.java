@@ -82,7 +82,7 @@ class ErasingClientIT {
         assertThat(join(log.stream("mail-2").read(0, 1)).erased()).isTrue();
         assertThatThrownBy(() -> join(log.erase("mail-*", Instant.EPOCH, "")))
                 .hasCauseInstanceOf(RefusedException.class)
-                .hasMessageContaining("no message of mail-* from before");
+                .hasMessageContaining("No message of mail-* from before");
     }
 
     @Test

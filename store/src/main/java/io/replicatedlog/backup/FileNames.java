@@ -13,21 +13,21 @@ public final class FileNames {
 
     private FileNames() {}
 
-    /** The name of a file is not valid in the locale. The message names the cure. */
+    /** An argument is not valid in the locale. The message names the cure. */
     public static final class UndecodableException extends IllegalArgumentException {
 
         private static final long serialVersionUID = 1;
 
         private UndecodableException(String what) {
-            super("The name of " + what + " is not valid in the locale's character set, "
-                    + System.getProperty("sun.jnu.encoding") + "; set LC_ALL=C.UTF-8, and use a name in UTF-8");
+            super(what + " is not valid in the locale's character set, " + System.getProperty("sun.jnu.encoding")
+                    + "; set LC_ALL=C.UTF-8, and use UTF-8");
         }
     }
 
     /** @throws UndecodableException if Java would use another file */
     public static Path path(String name) {
         if (name.indexOf(REPLACEMENT) >= 0) {
-            throw new UndecodableException(name);
+            throw new UndecodableException("The name of " + name);
         }
         Path path = Path.of(name);
         if (!path.isAbsolute() && workingDirectoryFault().isPresent()) {
@@ -36,10 +36,22 @@ public final class FileNames {
         return path;
     }
 
+    /**
+     * Checks an argument that is stored as text.
+     *
+     * @throws UndecodableException if Java has replaced some of its bytes
+     */
+    public static String text(String argument) {
+        if (argument.indexOf(REPLACEMENT) >= 0) {
+            throw new UndecodableException("The text " + argument);
+        }
+        return argument;
+    }
+
     /** Empty if Java has decoded the name of the working directory. */
     public static Optional<UndecodableException> workingDirectoryFault() {
         return System.getProperty("user.dir").indexOf(REPLACEMENT) >= 0
-                ? Optional.of(new UndecodableException("the working directory"))
+                ? Optional.of(new UndecodableException("The name of the working directory"))
                 : Optional.empty();
     }
 }

@@ -8,6 +8,7 @@ import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import jakarta.json.JsonObject;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,11 @@ final class Erase implements Callable<Integer> {
     @Option(names = "--offset", paramLabel = "OFFSET", description = "One entry, in place of STREAM.")
     Long offset;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Stays in the log, and cannot be erased.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            converter = StoredText.class,
+            description = "Stays in the log, and cannot be erased.")
     String reason = "";
 
     @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")
@@ -72,7 +77,8 @@ final class Erase implements Callable<Integer> {
                     + state.node() + "; " + NOTHING_ERASED);
         }
         if (!isConfirmed
-                && !shell.confirms("Erase " + selection() + " at " + state.node() + "? This cannot be undone.")) {
+                && !shell.confirms(() -> "Erase " + selection() + entryDetails(calls, state.node()) + " at "
+                        + state.node() + "? This cannot be undone.")) {
             throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
         }
         Answer answer = calls.request("POST", "/api/v1/erase", body(), any -> true);
@@ -80,7 +86,8 @@ final class Erase implements Callable<Integer> {
                 answer.isSuccess() ? answer.body().getJsonNumber("offset").longValue() : earlierErasure(calls, answer);
         String done = answer.isSuccess()
                 ? "Erased " + selection() + ". The erasure is at offset " + last
-                : "An earlier request has erased " + selection();
+                : "Nothing is left of " + selection()
+                        + (offset == null ? ". The last erasure of " + streams + " is at offset " + last : "");
         shell.ending()
                 .reached("the messages are hidden, but files may still have them; repeat the command with --wait");
         if (!isJson) {
@@ -93,7 +100,10 @@ final class Erase implements Callable<Integer> {
         if (isJson) {
             shell.print(json(answer, storages, silent, last));
         } else {
-            report(storages, silent);
+            report(storages, silent, last);
+        }
+        if (isWaiting && !isGone(storages, last)) {
+            throw new CommandFailure(notGone(storages, last) + "; repeat the command to wait again");
         }
         return 0;
     }
@@ -117,6 +127,19 @@ final class Erase implements Callable<Integer> {
         }
         return "the messages of " + (streams.endsWith("*") ? "all streams " : "the stream ") + streams
                 + (until == null ? "" : " from before " + until.toInstant());
+    }
+
+    /** Lets the operator notice a wrong offset. Empty for streams, and if the node does not show the entry. */
+    private String entryDetails(AdminCalls calls, String node) {
+        if (offset == null) {
+            return "";
+        }
+        Answer entry = calls.get(node, "/api/v1/entries/" + offset).join();
+        return entry.isSuccess()
+                ? " (" + entry.body().getString("stream", "no stream") + ", "
+                        + Instant.ofEpochMilli(
+                                entry.body().getJsonNumber("timestamp").longValue()) + ")"
+                : "";
     }
 
     private String body() {
@@ -160,37 +183,45 @@ final class Erase implements Callable<Integer> {
         return newest.get();
     }
 
-    /** The nodes that answer. With {@code --wait}, each of them has finished the erasures up to an offset. */
+    /** The nodes that answer. With {@code --wait}, each has finished the erasures up to an offset, unless the time is up. */
     private Map<String, NodeStorage> storages(AdminCalls calls, List<String> nodes, long last)
             throws InterruptedException {
         long sinceNanos = System.nanoTime();
         while (true) {
             Map<String, NodeStorage> storages = new ConcurrentSkipListMap<>();
             NodeStorage.ask(calls, connection.urls(), nodes, storages).join();
-            List<String> late = storages.values().stream()
-                    .filter(storage -> storage.erasedBefore() <= last)
-                    .map(NodeStorage::url)
-                    .toList();
-            if (!isWaiting || late.isEmpty() && !storages.isEmpty()) {
+            boolean isTimeUp = connection.timeoutSeconds != null
+                    && System.nanoTime() - sinceNanos > connection.timeout().toNanos();
+            if (!isWaiting || isTimeUp || late(storages, last).isEmpty()) {
                 return storages;
             }
-            String cause = "The messages are hidden, but "
-                    + (late.isEmpty()
-                            ? "no node reports on its files"
-                            : "still in the files of " + String.join(", ", late));
-            if (late.isEmpty()
-                    || connection.timeoutSeconds != null
-                            && System.nanoTime() - sinceNanos
-                                    > connection.timeout().toNanos()) {
-                throw new CommandFailure(cause + "; repeat the command to wait again");
-            }
-            calls.pause(cause);
+            calls.pause(notGone(storages, last));
         }
     }
 
-    private void report(Map<String, NodeStorage> storages, List<String> silent) {
-        if (isWaiting) {
+    private static boolean isGone(Map<String, NodeStorage> storages, long last) {
+        return !storages.isEmpty() && late(storages, last).isEmpty();
+    }
+
+    private static List<String> late(Map<String, NodeStorage> storages, long last) {
+        return storages.values().stream()
+                .filter(storage -> storage.erasedBefore() <= last)
+                .map(NodeStorage::url)
+                .toList();
+    }
+
+    private static String notGone(Map<String, NodeStorage> storages, long last) {
+        return "The messages are hidden, but "
+                + (storages.isEmpty()
+                        ? "no node reports on its files"
+                        : "still in the files of " + String.join(", ", late(storages, last)));
+    }
+
+    private void report(Map<String, NodeStorage> storages, List<String> silent, long last) {
+        if (isGone(storages, last)) {
             shell.print("The messages are gone from the log files of " + String.join(", ", storages.keySet()));
+        } else if (!isWaiting) {
+            shell.print(notGone(storages, last) + ". That can take minutes; --wait waits for it");
         }
         storages.values().forEach(storage -> storage.keptFilesLine().ifPresent(shell::print));
         silent.forEach(node -> shell.print(node + " did not answer, and may still have the messages"));

@@ -32,6 +32,7 @@ final class InitEvidence implements Callable<Integer> {
 
     @Option(
             names = "--origin",
+            converter = StoredText.class,
             paramLabel = "NAME",
             description = "The unique name of evidence and key, like example.com/orders. Default: a random name.")
     String origin;

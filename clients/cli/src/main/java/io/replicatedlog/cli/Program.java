@@ -158,7 +158,8 @@ final class Program {
         try {
             return OffsetDateTime.parse(text);
         } catch (DateTimeParseException e) {
-            throw new TypeConversionException("'" + text + "' is not a time such as 2026-12-24T18:00:00Z");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a time such as 2026-12-24T18:00:00Z, with its zone");
         }
     }
 }

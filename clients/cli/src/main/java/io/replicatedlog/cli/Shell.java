@@ -24,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
@@ -169,11 +170,11 @@ record Shell(
     }
 
     /** Asks an operator at a terminal. A script is never asked, and agrees. */
-    boolean confirms(String question) throws IOException {
+    boolean confirms(Supplier<String> question) throws IOException {
         if (!IntStream.of(IN, OUT, ERR).allMatch(isTerminal) || !isOperator.getAsBoolean()) {
             return true;
         }
-        toErrors(Lines.printable(question) + " [y/N] ");
+        toErrors(Lines.printable(question.get()) + " [y/N] ");
         String answer = new InputLines(in, MAX_ANSWER_BYTES).next();
         return answer != null && answer.strip().matches("(?i)y|yes");
     }

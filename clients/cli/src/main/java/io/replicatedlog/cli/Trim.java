@@ -52,7 +52,7 @@ final class Trim implements Callable<Integer> {
         if (count > 0
                 && !isConfirmed
                 && !shell.confirms(
-                        "Delete " + Words.count(count) + " of " + Words.count(end - oldStart, "entry", "entries")
+                        () -> "Delete " + Words.count(count) + " of " + Words.count(end - oldStart, "entry", "entries")
                                 + " at " + state.node() + ", before offset " + before + "?")) {
             throw new CommandFailure("Not confirmed; " + NOTHING_DELETED);
         }

@@ -84,7 +84,9 @@ class EraseTest {
         assertThat(box.succeed("erase --offset 3 --json"))
                 .hasLineCount(1)
                 .contains("{\"offset\":10,", secondary.url() + "\",\"done\":false,\"keptFiles\":[\"cut-1\"]");
-        Result late = run("erase --offset 3 --wait --timeout 1");
+        assertThat(box.succeed("erase --offset 3")).contains("still in the files of " + secondary.url());
+        Result late = run("erase --offset 3 --wait --timeout 1 --json");
+        assertThat(late.out()).contains(secondary.url() + "\",\"done\":false");
         assertThat(late.err()).contains("still in the files of " + secondary.url());
         assertThat(late.status()).isOne();
         assertThat(box.succeed("status"))
@@ -99,7 +101,8 @@ class EraseTest {
                         'message':'{\\'streams\\':\\'a\\',\\'before\\':10}'}],'next':11,'start':0,'committed':11}""");
         state(secondary, 0, 11, "'cut-2'");
 
-        assertThat(box.succeed("erase a --wait")).contains("An earlier request has erased", "cut-2");
+        assertThat(box.succeed("erase a --wait"))
+                .contains("Nothing is left of", "The last erasure of a is at offset 10", "cut-2");
         assertThat(List.of(run("erase b --wait"), run("erase a")))
                 .containsOnly(new Result(1, "", "replicated-log: No message\n"));
     }
@@ -110,6 +113,8 @@ class EraseTest {
 
         assertThat(onTerminal("n", "erase", "a"))
                 .contains("Erase the messages of the stream a at", "[y/N]", "Not confirmed");
+        primary.on("/entries/3", 200, "{'offset':3,'timestamp':5000,'message':'m','stream':'b'}");
+        assertThat(onTerminal("n", "erase", "--offset", "3")).contains("at offset 3 (b, 1970-01-01T00:00:05Z) at");
         assertThat(sent()).isEmpty();
         assertThat(onTerminal("y", "erase", "a")).contains("Erased");
         assertThat(onTerminal("n", "erase", "a", "--yes")).contains("Erased").doesNotContain("[y/N]");

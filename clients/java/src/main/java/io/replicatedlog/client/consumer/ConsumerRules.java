@@ -345,7 +345,9 @@ final class ConsumerRules {
 
     private void readAgain(Failure failure, long waitMs) {
         if (failure.kind() == Failure.Kind.FORBIDDEN) {
-            abort("its token lacks a role", failure.cause());
+            abort(
+                    "its token lacks a role; it needs to read its streams, and log-consumer:NAME or log-writer",
+                    failure.cause());
         } else if (failure.kind() == Failure.Kind.REPLACED) {
             startOver();
         }
