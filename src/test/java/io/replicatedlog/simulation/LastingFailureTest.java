@@ -1,10 +1,9 @@
 package io.replicatedlog.simulation;
 
-import io.replicatedlog.erasure.ErasureRequests;
-import io.replicatedlog.log.disk.SimulatedDisk;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.erasure.ErasureRequests;
+import io.replicatedlog.log.disk.SimulatedDisk;
 import io.replicatedlog.protocol.CertificateWatch;
 import io.replicatedlog.protocol.TlsStores;
 import io.replicatedlog.runtime.ConfigurationException;
@@ -89,7 +88,10 @@ class LastingFailureTest {
                 new Row("a disk has no room to apply an erasure", "still in this node's files", cluster -> {
                     SimulatedDisk files = cluster.secondary.disk.files();
                     files.reserve(files.usableBytes() - 4_000);
-                    cluster.primary.process().erasures().eraseEntry(cluster.primary.committed() - 1, new ErasureRequests.Cause("", ""));
+                    cluster.primary
+                            .process()
+                            .erasures()
+                            .eraseEntry(cluster.primary.committed() - 1, new ErasureRequests.Cause("", ""));
                 }),
                 new Row("a disk hangs", "paused: no heartbeat", cluster -> cluster.secondary.disk.hang(HOUR_MS)),
                 new Row("a repair has no source", "The damage is not repaired yet", cluster -> {
