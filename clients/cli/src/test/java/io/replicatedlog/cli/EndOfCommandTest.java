@@ -207,7 +207,7 @@ class EndOfCommandTest {
                     "s",
                     Work.CHANGE,
                     true,
-                    "at offset 10",
+                    "at offset 10\n.*--wait waits for it",
                     "Erased the messages",
                     "nothing was erased",
                     box -> box.node.on("/erase", 200, "{'offset':10}")),
