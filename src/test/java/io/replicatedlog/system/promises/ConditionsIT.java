@@ -41,6 +41,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/ingest/{name}",
             "/api/v1/ingest/{name}/v1/logs",
             "/api/v1/trim",
+            "/api/v1/erase",
             "/api/v1/cluster/primary",
             "/api/v1/cluster/nodes");
 
