@@ -230,7 +230,9 @@ class ShopIT {
         assertThat(run(erase)).contains((LOG_PORT + 2) + " did not answer");
         assertThat(filesWith(price, FILES.resolve("node3"))).isNotEmpty();
         run("./cluster start node3");
-        assertThat(run(erase)).contains("An earlier request").doesNotContain("did not answer");
+        assertThat(run(erase))
+                .contains("Nothing is left of", "The last erasure of order-gone is at offset")
+                .doesNotContain("did not answer");
 
         run(PROGRAM + " backup " + auditor.resolve("backup") + urls);
         for (Path folder : List.of(FILES.resolve("node1"), FILES.resolve("node2"), FILES.resolve("node3"), auditor)) {
