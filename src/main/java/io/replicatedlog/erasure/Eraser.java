@@ -18,7 +18,7 @@ import java.util.logging.Logger;
 
 /**
  * Removes erased and trimmed messages from this node's storage. One pass applies all committed erasures at once, and the next
- * pass waits for a period. So many erasures share the rewrite of a file.
+ * pass waits for a period. The erasures of that period share one rewrite of each file.
  *
  * <p>Not thread-safe: run regularly, by one thread at a time.
  */
