@@ -281,6 +281,7 @@ final class Appender {
         } catch (RuntimeException | Error e) { // for example out of memory
             reply = CompletableFuture.failedFuture(e);
         }
+        Runnable cancelWatch = watch(request);
         reply.thenApply(answer -> request.shared() == null
                         ? List.of(new AppendOutcome(ReplyJson.appended(ClientJson.object(answer.body())), null))
                         : request.shared().outcomes())
@@ -288,7 +289,35 @@ final class Appender {
                         request,
                         failure == null
                                 ? outcomes
-                                : failed(request, request.call().exception(failure)))));
+                                : failed(request, request.call().exception(failure)))))
+                .whenComplete((any, failure) -> {
+                    if (!isPending(request)) {
+                        cancelWatch.run();
+                    }
+                });
+    }
+
+    /** A thread that lacks memory can drop the end of a request. All later appends would then wait for ever. */
+    private Runnable watch(Pending request) {
+        long leftMs = request.batches().get(0).deadlineMs() - nodes.time().nowMs();
+        return nodes.time()
+                .after(
+                        Math.max(0, leftMs) + nodes.answerTimeoutMs(),
+                        () -> proceed(() -> {
+                            if (isPending(request)) {
+                                finish(
+                                        request,
+                                        failed(
+                                                request,
+                                                request.call()
+                                                        .exception(
+                                                                new IllegalStateException("The client has lost it"))));
+                            }
+                        }));
+    }
+
+    private synchronized boolean isPending(Pending request) {
+        return pending == request;
     }
 
     /** Returns the outcomes of a request that has failed as a whole; none if the client can send its lines in other requests. */
@@ -314,6 +343,9 @@ final class Appender {
 
     /** Ends the pending request. @param outcomes of its first batches; the client sends the other ones again */
     private void finish(Pending request, List<AppendOutcome> outcomes) {
+        if (pending != request) {
+            return; // an answer after the watch has given up
+        }
         List<MessageBatch> batches = request.batches();
         pending = null;
         rounds++;

@@ -56,7 +56,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private final Flow.Subscriber<? super E> subscriber;
     private final Executor callbacks;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    private final Serial steps = new Serial();
+    private final Serial steps = new Serial(this::broke);
 
     /** The events that the subscriber receives next. */
     private final Deque<E> events = new ArrayDeque<>();
@@ -100,6 +100,9 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     /** Modified in steps. */
     private boolean isEnded;
+
+    /** Set once the executor has the last signal. */
+    private boolean hasLastSignal;
 
     /** Set by any thread once the subscriber must receive no further event. */
     private volatile boolean isStopped;
@@ -169,7 +172,17 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
                 }
                 ended.complete(null);
             });
+            hasLastSignal = true;
         }
+    }
+
+    /** A step has thrown, so events may be missing. The subscriber can continue with a new subscription. */
+    private void broke(Throwable cause) {
+        isEnded = hasLastSignal; // the step may have been the end itself
+        LogException failure =
+                new UnavailableException(Reason.NODES, "An internal step of the client failed: " + cause, cause);
+        end(() -> subscriber.onError(failure));
+        LOG.log(WARNING, "A subscription has ended", failure);
     }
 
     /** Calls a method of the subscriber. A subscriber must not throw; after an exception the subscription is cancelled. */

@@ -14,6 +14,7 @@ import jakarta.json.JsonObjectBuilder;
 import java.net.URLEncoder;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -305,6 +306,14 @@ public class LogClient implements AutoCloseable {
     /** Starts a consumer whose handler acknowledges entries later; otherwise like {@link #consume(String, String, EntryHandler)}. */
     public LogConsumer consumeAsync(String name, String streams, ConsumerOptions options, AsyncEntryHandler handler) {
         return consumers.startAsync(name, streams, options, handler);
+    }
+
+    /**
+     * Returns how many entries each running consumer of this client has set aside, by its name, for a health check. Entries that
+     * an operator has retried or dismissed do not count. Sends no request.
+     */
+    public Map<String, Long> failedEntries() {
+        return consumers.failedEntries();
     }
 
     /**

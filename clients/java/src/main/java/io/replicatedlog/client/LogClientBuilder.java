@@ -11,6 +11,7 @@ import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.threads.Callbacks;
 import io.replicatedlog.client.internal.threads.ClientThreads;
 import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.HandlerThreads;
 import io.replicatedlog.client.internal.threads.SystemTime;
 import io.replicatedlog.client.internal.threads.Time;
 import java.net.http.HttpClient;
@@ -160,20 +161,20 @@ public final class LogClientBuilder {
         if (sslContext != null) {
             http.sslContext(sslContext);
         }
-        HttpTransport transport = new HttpTransport(ClosableHttpClient.build(http), nodes, token);
+        HttpTransport transport = new HttpTransport(() -> ClosableHttpClient.build(http), nodes, token);
         SystemTime time = new SystemTime(own);
         Executor application = executor != null ? executor : own; // not a field: the builder may be used again
         Supplier<Completions> completions = () -> new Completions(new Callbacks(application, own), own, time);
         Appender.Limits limits = new Appender.Limits(
                 maxRequestMessages, maxRequestBytes, maxMessages, maxBytes, timeout.toMillis(), endsAfterFailure);
+        Executor handlers = new HandlerThreads(executor, own);
         Nodes forAppends = nodes(transport, time);
         Nodes forReads = nodes(transport, time);
         Appender appender = new Appender(forAppends, keys(), limits, completions.get());
         return new LogClient(
                 new LogWriter(appender, maxMessageBytes, closeTimeout.toMillis()),
                 new LogReader(forReads, completions, timeout.toMillis()),
-                new ConsumerInstances(
-                        consumerClients(forAppends, forReads, own), handlerExecutors(own), executor == null),
+                new ConsumerInstances(consumerClients(forAppends, forReads, own), () -> handlers, executor == null),
                 () -> {
                     transport.close();
                     time.close();
@@ -195,18 +196,6 @@ public final class LogClientBuilder {
                         new Appender(forAppends, keys(), limits, completions.get()), messageBytes, CONSUMER_CLOSE_MS),
                 new LogReader(forReads, completions, limits.timeoutMs()),
                 () -> {});
-    }
-
-    /** The application's executor is called on a thread of the client, because it may block or run the task itself. */
-    private Supplier<Executor> handlerExecutors(ClientThreads own) {
-        Executor application = executor;
-        return () -> {
-            if (application == null) {
-                return own;
-            }
-            Callbacks callbacks = new Callbacks(application, own);
-            return task -> own.execute(() -> callbacks.enqueue(task));
-        };
     }
 
     /** Returns a generator of keys that counts on from a random UUID. */

@@ -12,8 +12,12 @@ import io.replicatedlog.client.consumer.LogConsumer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,6 +174,47 @@ class ConsumerThreadsTest {
         assertThatThrownBy(consumer.ended().toCompletableFuture()::join).hasCauseInstanceOf(RefusedException.class);
         assertThat(consumer.failure().orElseThrow()).contains("log-writer");
         assertThat(handled).isEmpty();
+    }
+
+    @Test
+    void shouldShareAnExecutorOfOneThreadWhileItHasABacklog() {
+        ExecutorService oneThread = Executors.newSingleThreadExecutor();
+        log.close();
+        log = LogClient.builder(node.url())
+                .executor(oneThread)
+                .closeTimeout(Duration.ZERO)
+                .build();
+        CompletableFuture<Future<Integer>> handledBeforeOtherWork = new CompletableFuture<>();
+
+        log.consume("billing", "orders", entry -> {
+            handledBeforeOtherWork.complete(oneThread.submit(handled::size));
+            handled.add(entry.offset());
+            long startNs = System.nanoTime();
+            await().pollInSameThread().until(() -> System.nanoTime() - startNs > 20_000_000);
+        });
+
+        assertThat(handledBeforeOtherWork.join()).succeedsWithin(SOON).isEqualTo(1);
+        log.close();
+        oneThread.shutdown();
+    }
+
+    @Test
+    void shouldContinueAfterTheThreadOfItsConnectionsHasEnded() {
+        Set<Thread> others = Thread.getAllStackTraces().keySet();
+        try (LogClient own =
+                LogClient.builder(node.url()).closeTimeout(Duration.ZERO).build()) {
+            Thread selector = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread ->
+                            !others.contains(thread) && thread.getName().endsWith("SelectorManager"))
+                    .findAny()
+                    .orElseThrow();
+            selector.interrupt();
+            await().until(() -> !selector.isAlive());
+
+            own.consume("billing", "orders", entry -> handled.add(entry.offset()));
+
+            await().atMost(SOON).until(() -> handled.size() == 2);
+        }
     }
 
     @Test

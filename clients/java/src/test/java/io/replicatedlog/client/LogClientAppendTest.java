@@ -171,7 +171,7 @@ class LogClientAppendTest {
             HttpNode.send(exchange, 200, "{}");
         });
         HttpTransport transport =
-                new HttpTransport(ClosableHttpClient.build(HttpClient.newBuilder()), List.of(node.url()), null);
+                new HttpTransport(() -> ClosableHttpClient.build(HttpClient.newBuilder()), List.of(node.url()), null);
         OptionalLong none = OptionalLong.empty();
 
         transport

@@ -7,7 +7,7 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 
 /**
- * A health check that is down while appends fail. Uses only the state of the client, and sends no request. For
+ * A health check that is down while appends fail. Its data has the number of failed entries of each consumer. Uses only the state of the client, and sends no request. For
  * applications that cannot work without the log:
  *
  * <pre>{@code
@@ -32,6 +32,7 @@ public final class LogReadiness implements HealthCheck {
         HealthCheckResponseBuilder response =
                 HealthCheckResponse.named("replicated-log").status(failure.isEmpty());
         failure.ifPresent(why -> response.withData("failure", why));
+        log.failedEntries().forEach((consumer, count) -> response.withData("failed:" + consumer, count));
         return response.build();
     }
 }

@@ -19,7 +19,7 @@ record Assignment(String name, String streams) {
     /** @throws IllegalArgumentException if the name or the streams are invalid */
     Assignment {
         positionStream(name);
-        if (!PREFIX.matcher(streams).matches()) {
+        if (!isSelection(streams)) {
             requireStream(streams);
         }
         if (streams.equals(POSITIONS + name) || streams.equals(FAILED + name)) {
@@ -36,9 +36,17 @@ record Assignment(String name, String streams) {
         return POSITIONS + name;
     }
 
+    static boolean isSelection(String streams) {
+        return isStream(streams) || PREFIX.matcher(streams).matches();
+    }
+
+    static boolean isStream(String stream) {
+        return STREAM.matcher(stream).matches();
+    }
+
     /** @throws IllegalArgumentException if the log does not accept the name of a stream */
     static void requireStream(String stream) {
-        if (!STREAM.matcher(stream).matches()) {
+        if (!isStream(stream)) {
             throw new IllegalArgumentException("Invalid name of a stream \"" + stream
                     + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..");
         }
@@ -50,6 +58,14 @@ record Assignment(String name, String streams) {
 
     String failedStream() {
         return FAILED + name;
+    }
+
+    /** Returns whether the handler receives the entries of a stream. */
+    boolean reads(String stream) {
+        boolean isSelected = streams.endsWith("*")
+                ? stream.startsWith(streams.substring(0, streams.length() - 1))
+                : stream.equals(streams);
+        return isSelected && !skips(stream);
     }
 
     /** Returns whether the consumer ignores a stream of its feed. Otherwise each position would cause another one. */

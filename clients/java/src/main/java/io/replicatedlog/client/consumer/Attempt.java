@@ -1,10 +1,6 @@
 package io.replicatedlog.client.consumer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.client.FeedEvent;
-import io.replicatedlog.client.internal.json.ClientJson;
-import jakarta.json.JsonObjectBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -15,12 +11,8 @@ import java.util.Objects;
  */
 final class Attempt implements Delivery {
 
-    /** A longer message is not copied to {@code failed:NAME}: as JSON it could exceed the limit of the log. */
-    private static final int MAX_COPIED_CHARACTERS = 100_000;
-
-    private static final int MAX_ERROR_CHARACTERS = 1_000;
-
     private final FeedEvent.Entry entry;
+    private final long place;
     private final long generation;
     private final Retry retry;
 
@@ -53,8 +45,10 @@ final class Attempt implements Delivery {
         static final Retry NONE = new Retry(0, Long.MIN_VALUE, "");
     }
 
-    Attempt(FeedEvent.Entry entry, long generation, Retry retry) {
+    /** @param place the offset of the entry; in a retry, that of its record in {@code failed:NAME} */
+    Attempt(FeedEvent.Entry entry, long place, long generation, Retry retry) {
         this.entry = entry;
+        this.place = place;
         this.generation = generation;
         this.retry = retry;
         this.characters = entry.message().length();
@@ -62,6 +56,15 @@ final class Attempt implements Delivery {
 
     FeedEvent.Entry entry() {
         return entry;
+    }
+
+    long place() {
+        return place;
+    }
+
+    /** Returns a new attempt at the same entry. */
+    Attempt again(Retry next) {
+        return new Attempt(entry, place, generation, next);
     }
 
     Retry retry() {
@@ -87,16 +90,8 @@ final class Attempt implements Delivery {
 
     /** Replaces the output with the record of a failure. */
     synchronized void recordFailure(String stream, String error, boolean mayCopyMessage) {
-        String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARACTERS));
-        JsonObjectBuilder json = ClientJson.newObject()
-                .add("stream", stream())
-                .add("offset", offset())
-                .add("attempts", attempt())
-                .add("error", new String(shortened.getBytes(UTF_8), UTF_8)); // without unpaired surrogates
-        if (mayCopyMessage && message().length() <= MAX_COPIED_CHARACTERS) {
-            json.add("message", message());
-        }
-        output = List.of(new Output(stream, json.build().toString()));
+        output = List.of(
+                new Output(stream, FailedRecord.of(entry, mayCopyMessage).toJson(attempt(), error)));
         seal();
     }
 

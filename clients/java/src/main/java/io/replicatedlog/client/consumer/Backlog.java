@@ -14,6 +14,8 @@ import java.util.Optional;
  * The entries that an instance has read and still needs. In the order of the log they are {@link #unsaved}, then
  * {@link #open}, then {@link #waiting}. Decides which entry the handler receives next, and which position may be stored.
  *
+ * <p>In a retry, the backlog reads {@code failed:NAME}, and all its offsets are those of the records there.
+ *
  * <p>Not thread-safe: a part of {@link ConsumerRules}.
  */
 final class Backlog {
@@ -36,9 +38,20 @@ final class Backlog {
     private static final long FIRST_RETRY_MS = 1_000;
     private static final long LAST_RETRY_MS = 60_000;
 
+    /** The most entries that are delivered alone after one take-over. Each one costs an append. */
+    static final int MAX_SUSPECTS = 1_000;
+
+    private static final String FATAL = "the instance ended or fell silent while it handled the entry";
+
     private final Assignment assignment;
     private final ConsumerOptions options;
     private final long generation;
+
+    /** The end of a retry; 0 for the consumer's own streams. */
+    private final long retryUntil;
+
+    /** The records of a retry that the stored position has not passed. */
+    private final Deque<Long> records = new ArrayDeque<>();
 
     /** The acknowledged prefix, from its first entry with output that the log has not stored. */
     private final Deque<Attempt> unsaved = new ArrayDeque<>();
@@ -61,14 +74,24 @@ final class Backlog {
     /** The output of each entry below this offset gets an append of its own, to find the one that the log refuses. */
     private long separateEnd;
 
+    /** The next {@link #suspects} entries below this offset may have ended the previous owner. */
+    private long suspectEnd;
+
+    private int suspects;
+
+    /** The entries that were set aside since the last acknowledged one. */
+    private long failedInARow;
+
     /**
      * What one append can store.
      *
      * @param isAll false if further output is left
+     * @param failed the number of records for {@code failed:NAME} in the output
      */
-    record Batch(long next, List<Output> output, boolean isAll) {}
+    record Batch(long next, List<Output> output, boolean isAll, int failed) {}
 
-    Backlog(Assignment assignment, ConsumerOptions options, long generation, long from) {
+    Backlog(Assignment assignment, ConsumerOptions options, long generation, long from, long retryUntil) {
+        this.retryUntil = retryUntil;
         this.assignment = assignment;
         this.options = options;
         this.generation = generation;
@@ -78,6 +101,28 @@ final class Backlog {
 
     long generation() {
         return generation;
+    }
+
+    long retryUntil() {
+        return retryUntil;
+    }
+
+    boolean isRetry() {
+        return retryUntil > 0;
+    }
+
+    /** Returns the number of records of a retry that a position at this offset passes. */
+    long recordsBelow(long next) {
+        return records.stream().takeWhile(offset -> offset < next).count();
+    }
+
+    long failedInARow() {
+        return failedInARow;
+    }
+
+    /** Returns the time at which the first unacknowledged entry was appended; long ago if there is none. */
+    long unreadTimestamp() {
+        return hasUnacknowledged() ? firstUnacknowledged().timestamp() : Long.MIN_VALUE;
     }
 
     long readEnd() {
@@ -91,12 +136,12 @@ final class Backlog {
     /** Returns the offset below which all entries are acknowledged. */
     long position() {
         Attempt first = firstUnacknowledged();
-        return first == null ? readEnd : first.offset();
+        return first == null ? readEnd : first.place();
     }
 
     /** Returns the offset below which all entries are acknowledged, and their output is stored. */
     long savedEnd() {
-        return unsaved.isEmpty() ? position() : unsaved.getFirst().offset();
+        return unsaved.isEmpty() ? position() : unsaved.getFirst().place();
     }
 
     private Attempt firstUnacknowledged() {
@@ -127,18 +172,23 @@ final class Backlog {
         return !isFull;
     }
 
-    void add(FeedEvent event) {
-        if (event instanceof FeedEvent.Entry entry) {
-            if (entry.offset() >= readEnd && !assignment.skips(entry.stream())) {
-                waiting.add(new Attempt(entry, generation, Retry.NONE));
-                waitingCharacters += entry.message().length();
+    /** @param toHandle the entry that the event brings, or that a record names; {@code null} for none */
+    void add(FeedEvent event, FeedEvent.Entry toHandle) {
+        long end = isRetry() ? retryUntil : Long.MAX_VALUE;
+        if (event instanceof FeedEvent.Entry entry && entry.offset() >= readEnd && entry.offset() < end) {
+            if (isRetry()) {
+                records.add(entry.offset());
             }
-            readEnd = Math.max(readEnd, entry.offset() + 1);
-        } else {
-            readEnd = Math.max(readEnd, event.bookmark().offset());
-            if (event instanceof FeedEvent.Trimmed && !hasUnacknowledged()) {
-                handledEnd = readEnd; // stored, so that the next owner does not report the same loss
+            if (toHandle != null && !assignment.skips(toHandle.stream())) {
+                // A handler may ignore offsets that are not above all others of their generation.
+                waiting.add(
+                        new Attempt(toHandle, entry.offset(), isRetry() ? -entry.offset() : generation, Retry.NONE));
+                waitingCharacters += toHandle.message().length();
             }
+        }
+        readEnd = Math.max(readEnd, Math.min(end, event.bookmark().offset()));
+        if (event instanceof FeedEvent.Trimmed && !hasUnacknowledged()) {
+            handledEnd = readEnd; // stored, so that the next owner does not report the same loss
         }
     }
 
@@ -153,7 +203,36 @@ final class Backlog {
         }
         return open.size() < options.maxUnacknowledged()
                 && next.attempt() == 1
-                && open.getFirst().attempt() == 1;
+                && open.getFirst().attempt() == 1
+                && attemptsIfFatal() == 0;
+    }
+
+    /**
+     * Counts the end of the previous owner as an attempt. Its position does not say which entry has caused that end, so the
+     * next entries are suspects: each is delivered alone, after a position that names it.
+     *
+     * @param end the previous owner has seen no entry from this offset on
+     * @param attempts from the position of that owner; 0 if the position names no entry
+     * @return as for {@link #fail}; empty unless the entry is set aside
+     */
+    Optional<String> suspect(long end, int attempts) {
+        if (waiting.isEmpty() || !open.isEmpty() || waiting.getFirst().place() >= end) {
+            return Optional.empty();
+        }
+        suspectEnd = end;
+        suspects = MAX_SUSPECTS;
+        int failures = Math.min(Math.max(1, attempts), options.attempts() - 1);
+        Attempt first = waiting.remove();
+        waiting.addFirst(
+                first.again(new Retry(failures, Long.MIN_VALUE, "an attempt at " + first + " failed: " + FATAL)));
+        return attempts < options.attempts() ? Optional.empty() : fail(take(), FATAL, 0);
+    }
+
+    /** Returns the attempts that the first unacknowledged entry has used if it ends this instance; 0 unless it is a suspect. */
+    int attemptsIfFatal() {
+        Attempt first = firstUnacknowledged();
+        // A suspect that ends this instance has ended the previous one, too.
+        return first != null && suspects > 0 && first.place() < suspectEnd ? Math.max(2, first.attempt()) : 0;
     }
 
     Attempt take() {
@@ -174,10 +253,12 @@ final class Backlog {
 
     private void settle(Attempt attempt, State state) {
         attempt.state = state;
+        suspects = Math.max(0, suspects - 1);
+        failedInARow = state == State.GIVEN_UP ? failedInARow + 1 : 0;
         deliveredCharacters += attempt.characters;
         while (!open.isEmpty() && open.getFirst().state != State.OPEN) {
             Attempt first = open.remove();
-            handledEnd = first.offset() + 1;
+            handledEnd = first.place() + 1;
             unsaved.add(first);
         }
         saved(0);
@@ -198,11 +279,23 @@ final class Backlog {
             return why + "; the entry goes to " + assignment.failedStream();
         }
         long waitMs = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(attempt.attempt() - 1, 16));
+        repeat(attempt, new Retry(attempt.attempt(), nowMs + waitMs, why));
+        return why + "; next attempt in " + waitMs / 1_000 + " s";
+    }
+
+    /** Takes an attempt back without counting it. */
+    void excuse(Attempt attempt, long nowMs) {
+        if (attempt.state == State.OPEN) {
+            Retry before = attempt.retry();
+            repeat(attempt, new Retry(before.failures(), nowMs + FIRST_RETRY_MS, before.why()));
+        }
+    }
+
+    private void repeat(Attempt attempt, Retry retry) {
         while (open.getLast() != attempt) {
             putBack(open.getLast().retry());
         }
-        putBack(new Retry(attempt.attempt(), nowMs + waitMs, why));
-        return why + "; next attempt in " + waitMs / 1_000 + " s";
+        putBack(retry);
     }
 
     /** Forgets an entry that waits for its next attempt. @return false if the entry is not the next one to deliver */
@@ -210,9 +303,10 @@ final class Backlog {
         if (waiting.isEmpty() || !waiting.getFirst().entry().equals(entry)) {
             return false;
         }
-        waitingCharacters -= waiting.remove().characters;
+        Attempt skipped = waiting.remove();
+        waitingCharacters -= skipped.characters;
         if (open.isEmpty()) {
-            handledEnd = entry.offset() + 1;
+            handledEnd = skipped.place() + 1;
         }
         return true;
     }
@@ -222,7 +316,7 @@ final class Backlog {
         Attempt last = open.removeLast();
         last.state = State.VOID;
         deliveredCharacters -= last.characters;
-        waiting.addFirst(new Attempt(last.entry(), generation, retry));
+        waiting.addFirst(last.again(retry));
         waitingCharacters += last.message().length();
     }
 
@@ -230,6 +324,7 @@ final class Backlog {
     Batch batch() {
         List<Output> output = new ArrayList<>();
         long characters = 0;
+        int failed = 0;
         for (Attempt attempt : unsaved) {
             if (!attempt.output().isEmpty()) {
                 characters += attempt.characters - attempt.message().length();
@@ -237,18 +332,22 @@ final class Backlog {
                         && characters <= MAX_APPEND_CHARACTERS
                         && savedEnd() >= separateEnd;
                 if (!fits && !output.isEmpty()) {
-                    return new Batch(attempt.offset(), output, false);
+                    return new Batch(attempt.place(), output, false, failed);
                 }
                 output.addAll(attempt.output());
+                failed += attempt.state == State.GIVEN_UP ? 1 : 0;
             }
         }
-        return new Batch(position(), output, true);
+        return new Batch(position(), output, true, failed);
     }
 
     /** Forgets the entries whose output the log has stored. */
     void saved(long next) {
+        while (!records.isEmpty() && records.getFirst() < next) {
+            records.remove();
+        }
         while (!unsaved.isEmpty()
-                && (unsaved.getFirst().offset() < next
+                && (unsaved.getFirst().place() < next
                         || unsaved.getFirst().output().isEmpty())) {
             deliveredCharacters -= unsaved.remove().characters;
         }
@@ -268,7 +367,7 @@ final class Backlog {
         while (!unsaved.isEmpty()) {
             open.addFirst(unsaved.removeLast());
         }
-        handledEnd = first.offset();
+        handledEnd = first.place();
         return Optional.of(retryOrGiveUp(first, "the log refuses its output: " + error, nowMs));
     }
 

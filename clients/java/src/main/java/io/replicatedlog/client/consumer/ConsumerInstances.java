@@ -1,10 +1,14 @@
 package io.replicatedlog.client.consumer;
 
+import static java.util.stream.Collectors.toMap;
+
 import io.replicatedlog.client.LogClient;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,7 +23,7 @@ public final class ConsumerInstances {
     private final boolean isAnyThreadAllowed;
 
     /** Guarded by the monitor, as is {@link #isClosed}. */
-    private final Set<LogConsumer> running = new HashSet<>();
+    private final Set<RunningConsumer> running = new HashSet<>();
 
     private boolean isClosed;
 
@@ -53,11 +57,21 @@ public final class ConsumerInstances {
             throw new IllegalStateException("The client is closed");
         }
         RunningConsumer consumer = new RunningConsumer(
-                assignment, options, instanceName(), clients.get(), executors.get(), isAnyThreadAllowed, handler);
+                assignment, options, instanceName(), clients, executors.get(), isAnyThreadAllowed, handler);
         consumer.start();
         running.add(consumer);
         consumer.ended().whenComplete((any, failure) -> forget(consumer));
         return consumer;
+    }
+
+    /** @see LogClient#failedEntries */
+    public Map<String, Long> failedEntries() {
+        List<RunningConsumer> all;
+        synchronized (this) {
+            all = List.copyOf(running);
+        }
+        return all.stream()
+                .collect(toMap(RunningConsumer::name, RunningConsumer::failedEntries, Math::max, TreeMap::new));
     }
 
     private synchronized void forget(LogConsumer consumer) {

@@ -48,7 +48,8 @@ public final class ConsumerOptions {
 
     /**
      * Sets how often an instance tries an entry. After the last failure the consumer records the entry in the stream
-     * {@code failed:NAME}, and continues. Default: no limit.
+     * {@code failed:NAME}, and continues. An entry that ends the process is set aside, too, but not before it has done so twice.
+     * Failures during a stop do not count. Default: no limit.
      *
      * @throws IllegalArgumentException if the number is less than 1
      */

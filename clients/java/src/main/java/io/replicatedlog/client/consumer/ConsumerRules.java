@@ -7,10 +7,11 @@ import static java.util.logging.Level.WARNING;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.consumer.Attempt.State;
 import io.replicatedlog.client.consumer.Backlog.Batch;
+import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.logging.Level;
 
 /**
@@ -30,11 +31,20 @@ final class ConsumerRules {
     /** The least time between two positions that only record progress. */
     private static final long POSITION_PERIOD_MS = 1_000;
 
-    /** The pause before an append with output. The conditional append of a rewind needs such a gap. */
+    /** An idle consumer stores its position this often, and so stays ahead of retention. */
+    static final long REFRESH_MS = 3_600_000;
+
+    /** The pause before an append with output. The conditional append of an operator needs such a gap. */
     private static final long OUTPUT_PAUSE_MS = 50;
 
     /** An instance that stands by reads no entries while the owner stores a position every second. */
     private static final long PROBE_DELAY_MS = POSITION_PERIOD_MS + 200;
+
+    /** A standby measures a lease in this many pauses between reads. So time without a log does not count. */
+    private static final int LEASE_PARTS = 6;
+
+    /** The time in which an idle owner can renew a lease that is long over. */
+    private static final long HEAD_START_MS = 500;
 
     /** The time for storing the last position. */
     private static final long RELEASE_MS = 5_000;
@@ -60,16 +70,31 @@ final class ConsumerRules {
     /** The log, and the offset from which the position's stream has no known entry; {@code null} before a read. */
     private Bookmark expected;
 
+    /** The first offset of the log, as of the last read. */
+    private long logStart;
+
     /** The newest position; {@code null} while it is unknown or {@linkplain #obstacle unusable}. */
     private StoredPosition stored;
 
     private long storedSeenMs;
 
+    /** The time of {@link #stored} by the primary's clock; unknown for this instance's own positions. */
+    private long storedTimestamp;
+
+    /** Set if the instance has found {@link #stored} at its start, long after the end of that lease. */
+    private boolean isFoundStale;
+
+    /** Set once the instance has seen a position in this log. */
+    private boolean hasSeenPosition;
+
     /** Set once a feed from offset 0 has begun. It reports no loss of a whole stream, so a read must look for a trim. */
     private boolean mustCheckStart;
 
-    /** The time since which this instance has seen unread entries behind {@link #stored}. */
-    private long unreadSinceMs = NEVER;
+    /** The parts of its lease for which the owner has been silent although it has work. */
+    private int silentParts;
+
+    /** The start of the next of those parts; {@link #NEVER} while none runs. */
+    private long partStartMs = NEVER;
 
     /** The time at which this instance first sent {@link #stored}; long ago if that is not known. */
     private long leaseStartMs = LONG_AGO;
@@ -82,8 +107,14 @@ final class ConsumerRules {
     private Backlog backlog;
     private long demand;
 
-    /** Set while the handler runs, also for an attempt that no longer counts. */
-    private boolean isHandling;
+    /** The attempt for which the handler runs, also if it no longer counts; {@code null} for none. */
+    private Attempt handling;
+
+    /** The time at which an operator has made {@link #handling} void; otherwise {@link #NEVER}. */
+    private long overruledMs = NEVER;
+
+    private boolean isHandlerInterrupted;
+    private boolean hasWarnedOfLoop;
 
     /** The pending read or append; {@code null} for none. The answers to other requests are ignored. */
     private Request request;
@@ -105,6 +136,9 @@ final class ConsumerRules {
     private String readProblem;
     private String appendProblem;
     private String unreportedLoss;
+
+    /** A loss that the next position records; 0 for none. */
+    private long lostBelow;
 
     private long progressPosition;
     private long progressMs;
@@ -130,7 +164,7 @@ final class ConsumerRules {
         this.self = self;
         this.world = world;
         this.demand = options.isOnDemand() ? 0 : Long.MAX_VALUE;
-        this.backlog = new Backlog(assignment, options, 0, 0);
+        this.backlog = new Backlog(assignment, options, 0, 0, 0);
     }
 
     /** Does what is due. @return the time of the next call, or {@link #NEVER} */
@@ -143,12 +177,14 @@ final class ConsumerRules {
         if (isEnded) {
             return NEVER;
         }
+        endOverruledHandler();
+        startRetry();
         if (request == null && readAtMs == NEVER && mustCheckStart) {
             readAtMs = nowMs;
         }
         if (request == null && readAtMs != NEVER) {
             if (isDue(readAtMs)) {
-                read();
+                read(false);
             }
         } else if (request == null && stored != null && (isOwner() ? mustStore() : mayTakeOver())) {
             append();
@@ -171,23 +207,66 @@ final class ConsumerRules {
         return !isEnded && stored != null && stored.owner().equals(self);
     }
 
+    private boolean hasWork() {
+        return backlog.hasUnacknowledged() || isRefreshDue();
+    }
+
+    /** A position of another writer may be behind the log's start, although this instance has missed nothing. */
+    private boolean isRefreshDue() {
+        return isDue(storedSeenMs + REFRESH_MS)
+                || stored.serial() == 0 && !backlog.isRetry() && backlog.position() >= expected.offset()
+                || backlog.isRetry() && backlog.position() >= backlog.retryUntil();
+    }
+
+    /** Also starts the read that ends each part of the owner's lease. */
     private boolean mayTakeOver() {
-        if (isStopping() || stored.owner().isEmpty()) {
-            return !isStopping();
-        }
-        if (!backlog.hasUnacknowledged()) {
+        if (isStopping() || isOverruled()) {
             return false;
         }
-        unreadSinceMs = Math.min(unreadSinceMs, nowMs);
-        return isDue(unreadSinceMs + stored.leaseMs());
+        if (stored.owner().isEmpty()) {
+            return true;
+        }
+        if (!hasWork()) {
+            return false;
+        }
+        boolean isLongOver = isFoundStale || wasIdle();
+        if (silentParts >= (isLongOver ? 1 : LEASE_PARTS)) {
+            return true;
+        }
+        partStartMs = Math.min(partStartMs, nowMs);
+        if (isDue(partStartMs + (isLongOver ? HEAD_START_MS : stored.leaseMs() / LEASE_PARTS + 1))) {
+            read(true);
+        }
+        return false;
+    }
+
+    /** Returns whether the owner's lease was over before the first unread entry came. That owner cannot have begun the entry. */
+    private boolean wasIdle() {
+        return backlog.unreadTimestamp() >= storedTimestamp + stored.leaseMs();
     }
 
     private boolean mustStore() {
-        boolean hasWork = backlog.hasUnacknowledged();
-        return isDrained()
-                || backlog.hasOutput() && isDue(storedSeenMs + OUTPUT_PAUSE_MS)
-                || backlog.handledEnd() > stored.next() && isDue(sentMs + POSITION_PERIOD_MS)
-                || hasWork && isDue(leaseStartMs + options.leaseMs() / 3);
+        if (isDrained()) {
+            return true;
+        }
+        return !isOverruled() // silence lets a standby continue
+                && (backlog.hasOutput() && isDue(storedSeenMs + OUTPUT_PAUSE_MS)
+                        || backlog.handledEnd() > storedPlace() && isDue(sentMs + POSITION_PERIOD_MS)
+                        || backlog.hasUnacknowledged() && isDue(leaseStartMs + options.leaseMs() / 3)
+                        || lostBelow > 0
+                        || !namesSuspect()
+                        || isRefreshDue());
+    }
+
+    /** Returns the stored position in the offsets of the backlog. */
+    private long storedPlace() {
+        return backlog.isRetry() ? stored.setbacks().retried() : stored.next();
+    }
+
+    /** Returns whether the next owner would blame the right entry for the end of this instance, or rightly none. */
+    private boolean namesSuspect() {
+        int attempts = backlog.attemptsIfFatal();
+        return stored.attempts() == attempts && (attempts == 0 || storedPlace() == backlog.position());
     }
 
     private void append() {
@@ -199,7 +278,14 @@ final class ConsumerRules {
         String owner = isDrained() && batch.isAll() ? "" : self;
         serial++;
         String position = new StoredPosition(
-                        assignment.streams(), batch.next(), backlog.generation(), owner, options.leaseMs(), serial)
+                        assignment.streams(),
+                        backlog.isRetry() ? stored.next() : batch.next(),
+                        backlog.generation(),
+                        owner,
+                        options.leaseMs(),
+                        serial,
+                        owner.isEmpty() ? 0 : attemptsIfFatal(batch),
+                        setbacksAfter(batch))
                 .toJson();
         Request sent = new Request(nowMs);
         request = sent;
@@ -208,16 +294,36 @@ final class ConsumerRules {
                 batch.output(),
                 position,
                 expected,
-                offset -> answer(sent, () -> observe(offset, position)),
+                offset -> answer(sent, () -> observe(offset, 0, position)),
                 failure -> answer(sent, () -> appendFailed(batch, failure)));
     }
 
-    private void read() {
+    private int attemptsIfFatal(Batch batch) {
+        if (isOwner()) {
+            return batch.isAll() ? backlog.attemptsIfFatal() : 0;
+        }
+        return batch.next() == storedPlace() ? stored.attempts() : 0; // a take-over keeps the count
+    }
+
+    private Setbacks setbacksAfter(Batch batch) {
+        Setbacks before = stored.setbacks();
+        return new Setbacks(
+                Math.max(0, before.failed() - backlog.recordsBelow(batch.next())) + batch.failed(),
+                backlog.isRetry() ? batch.next() : before.retried(),
+                backlog.isRetry() && batch.next() >= backlog.retryUntil() ? 0 : before.retryUntil(),
+                Math.max(before.lostBelow(), lostBelow));
+    }
+
+    /** @param endsPart true if an answer shows that the log was there for a part of the owner's lease */
+    private void read(boolean endsPart) {
         Request sent = new Request(nowMs);
         request = sent;
+        readAtMs = nowMs;
         boolean checksStart = mustCheckStart;
         world.readPosition(
                 page -> answer(sent, () -> {
+                    silentParts += endsPart ? 1 : 0;
+                    partStartMs = NEVER;
                     observe(page);
                     if (checksStart && mustCheckStart) {
                         checkStart(page);
@@ -243,38 +349,66 @@ final class ConsumerRules {
         if (expected == null) {
             expected = new Bookmark(page.next().logId(), 0);
         }
+        logStart = page.start();
         maySubscribe = true;
         readAtMs = NEVER;
         readProblem = null;
         if (!page.entries().isEmpty()) {
-            observe(page.entries().get(0).offset(), page.entries().get(0).message());
+            FeedEvent.Entry last = page.entries().get(0);
+            boolean isFirst = !hasSeenPosition && world.nowMs() < LATE_MS;
+            observe(last.offset(), last.timestamp(), last.message());
+            // Only here does a wall clock count, so a wrong one causes at most one early take-over.
+            isFoundStale |= isFirst && stored != null && world.wallClockMs() >= last.timestamp() + 2 * stored.leaseMs();
         } else if (page.next().offset() >= expected.offset()) {
-            // The consumer is new, or its position was trimmed or erased. Nothing from the log's start on is stored as
-            // handled.
-            if (backlog.savedEnd() < page.start()) { // another owner may have handled these entries
-                restart(backlog.generation(), backlog.savedEnd());
-            }
-            if (page.erased() && page.next().offset() > expected.offset()) {
-                report(
-                        WARNING,
-                        "has no position, because that was erased; it continues at offset "
-                                + Math.max(backlog.savedEnd(), page.start()) + ", and may repeat entries",
-                        null);
-            }
-            expected = page.next();
-            obstacle = null;
-            stored = new StoredPosition(assignment.streams(), 0, backlog.generation(), isOwner() ? self : "", 0, 0);
-            leaseStartMs = LONG_AGO;
+            observeNone(page);
+        }
+    }
+
+    /** The consumer is new, or its position was trimmed or erased. Nothing from the log's start on is stored as handled. */
+    private void observeNone(FeedPage page) {
+        if (stored == null) {
+            startAt(backlog.generation(), page.start());
+        } else if (!backlog.isRetry() && backlog.savedEnd() < page.start()) {
+            restart(backlog.generation(), backlog.savedEnd(), 0); // another owner may have handled these entries
+        }
+        if (page.erased() && page.next().offset() > expected.offset()) {
+            report(
+                    WARNING,
+                    "has no position, because that was erased; it continues at offset "
+                            + Math.max(backlog.isRetry() ? stored.next() : backlog.savedEnd(), page.start())
+                            + ", and may repeat entries",
+                    null);
+        }
+        expected = page.next();
+        obstacle = null;
+        stored = StoredPosition.initial(
+                assignment.streams(),
+                backlog.isRetry() ? stored.next() : 0,
+                backlog.generation(),
+                isOwner() ? self : "",
+                stored == null ? Setbacks.NONE : stored.setbacks());
+        storedSeenMs = LONG_AGO;
+        leaseStartMs = LONG_AGO;
+    }
+
+    /** Begins as a new consumer. Trimmed entries are no loss to it. */
+    private void startAt(long generation, long start) {
+        restart(generation, start, 0);
+        if (start > 0) {
+            unreportedLoss =
+                    "may have lost entries, unless it is new: it has no position, and the log starts at offset "
+                            + start;
         }
     }
 
     /** Learns of an entry of the position's stream. */
-    private void observe(long offset, String message) {
+    private void observe(long offset, long timestamp, String message) {
         if (offset < expected.offset()) {
             return;
         }
         boolean wasOwner = isOwner();
         String formerOwner = stored == null ? "" : stored.owner();
+        boolean mayHaveEndedOwner = !wasOwner && !formerOwner.isEmpty() && !wasIdle();
         expected = new Bookmark(expected.logId(), offset + 1);
         request = null; // a pending append is this entry, or comes too late
         if (maySubscribe) { // no read is needed any more
@@ -285,21 +419,50 @@ final class ConsumerRules {
         appendProblem = null;
         stored = usable(offset, message);
         storedSeenMs = world.nowMs();
-        unreadSinceMs = NEVER;
+        storedTimestamp = timestamp;
+        isFoundStale = false;
+        forgetSilence();
         // Not from the answer: a repeated request gets its old answer even after another instance has taken over.
         leaseStartMs = isOwner() && stored.serial() == serial ? sentMs : LONG_AGO;
         if (stored == null) {
-            restart(backlog.generation(), 0);
+            restart(backlog.generation(), 0, 0);
+        } else if (stored.isDeleted()) {
+            observeDeletion();
+        } else {
+            hasSeenPosition = true;
+            continueAtStored(wasOwner);
+            reportOwner(wasOwner, formerOwner);
+            if (isOwner() && stored.serial() > 0 && mayHaveEndedOwner && options.attempts() < Integer.MAX_VALUE) {
+                backlog.suspect(offset, stored.attempts()).ifPresent(text -> warnOfEntry(text, null));
+            }
+        }
+    }
+
+    private void continueAtStored(boolean wasOwner) {
+        Setbacks setbacks = stored.setbacks();
+        lostBelow = lostBelow > setbacks.lostBelow() ? lostBelow : 0;
+        if (isOwner()
+                && stored.generation() == backlog.generation()
+                && (!backlog.isRetry() || backlog.retryUntil() == setbacks.retryUntil())
+                && storedPlace() <= backlog.position()) {
+            backlog.saved(storedPlace());
             return;
         }
-        if (isOwner() && stored.generation() == backlog.generation() && stored.next() <= backlog.position()) {
-            backlog.saved(stored.next());
-        } else {
-            if (wasOwner && stored.generation() != backlog.generation()) {
-                report(INFO, "was rewound to offset " + stored.next(), null);
-            }
-            restart(stored.generation(), stored.next());
+        if (wasOwner && stored.generation() != backlog.generation()) {
+            report(INFO, "was rewound to offset " + stored.next(), null);
         }
+        if (stored.serial() == 0 || stored.generation() != backlog.generation()) {
+            overruleHandler();
+        }
+        restartAtStored();
+    }
+
+    private void restartAtStored() {
+        long retryUntil = stored.setbacks().retryUntil();
+        restart(stored.generation(), retryUntil > 0 ? stored.setbacks().retried() : stored.next(), retryUntil);
+    }
+
+    private void reportOwner(boolean wasOwner, String formerOwner) {
         if (!stored.owner().equals(formerOwner) && !stored.owner().isEmpty()) {
             report(
                     wasOwner ? WARNING : INFO,
@@ -310,19 +473,39 @@ final class ConsumerRules {
         }
     }
 
+    /** A running instance must not begin again at the log's start. An instance that starts later is a new consumer. */
+    private void observeDeletion() {
+        if (hasSeenPosition) {
+            abort(
+                    "an operator has deleted it",
+                    new IllegalStateException("Consumer " + assignment.name() + " was deleted"));
+        } else {
+            startAt(stored.generation(), logStart);
+            stored = StoredPosition.initial(assignment.streams(), 0, stored.generation(), "", stored.setbacks());
+        }
+    }
+
     /** Returns the position in an entry, or {@code null} if any guess from it could skip entries. */
     private StoredPosition usable(long offset, String message) {
-        StoredPosition found = StoredPosition.parse(offset, message).orElse(null);
-        if (found != null && found.streams().equals(assignment.streams())) {
-            obstacle = null;
-            return found;
+        String why;
+        try {
+            StoredPosition found = StoredPosition.require(offset, message);
+            if (found.isDeleted() || found.streams().equals(assignment.streams())) {
+                obstacle = null;
+                return found;
+            }
+            why = "has a position in " + found.streams() + ", not in " + assignment.streams();
+        } catch (IllegalArgumentException e) {
+            why = "has no valid position at offset " + offset + " (" + e.getMessage() + ")";
         }
-        obstacle = (found == null
-                        ? "has no valid position at offset " + offset
-                        : "has a position in " + found.streams() + ", not in " + assignment.streams())
-                + "; use another name, or set the position with: replicated-log consumers rewind " + assignment.name()
-                + " --streams '" + assignment.streams() + "' --to OFFSET";
+        obstacle = why + "; use another name, or set the position with: replicated-log consumers rewind "
+                + assignment.name() + " --streams '" + assignment.streams() + "' --to OFFSET";
         return null;
+    }
+
+    private void forgetSilence() {
+        silentParts = 0;
+        partStartMs = NEVER;
     }
 
     private void appendFailed(Batch batch, Failure failure) {
@@ -351,13 +534,26 @@ final class ConsumerRules {
         } else if (failure.kind() == Failure.Kind.REPLACED) {
             startOver();
         }
+        forgetSilence(); // the owner may have met the same failure
         readAtMs = world.nowMs() + waitMs;
+    }
+
+    /** Forgets all requests, subscriptions and attempts, because any of them may never end. */
+    void recover(String why) {
+        if (!isEnded) {
+            report(WARNING, "connects again, and may repeat entries: " + why, null);
+            unsubscribe();
+            restart(backlog.generation(), backlog.savedEnd(), backlog.retryUntil());
+            request = null;
+            readAtMs = LONG_AGO;
+        }
     }
 
     private void startOver() {
         report(WARNING, "starts over at the position in the new log: the log was restored or replaced", null);
         unsubscribe();
-        restart(0, 0);
+        restart(0, 0, 0);
+        hasSeenPosition = false;
         expected = null;
         stored = null;
         request = null;
@@ -368,48 +564,66 @@ final class ConsumerRules {
 
     // --- subscriptions
 
-    private void restart(long generation, long from) {
+    /** Turns to the failed entries once the position has all that the handler has done. */
+    private void startRetry() {
+        if (isRetryDue()
+                && handling == null
+                && !backlog.hasOpen()
+                && !backlog.hasOutput()
+                && backlog.handledEnd() <= stored.next()
+                && request == null) {
+            restartAtStored();
+        }
+    }
+
+    private boolean isRetryDue() {
+        return stored != null && stored.setbacks().retryUntil() > 0 && !backlog.isRetry();
+    }
+
+    private void restart(long generation, long from, long retryUntil) {
         entries = cancel(entries);
         backlog.abandon();
-        backlog = new Backlog(assignment, options, generation, from);
+        backlog = new Backlog(assignment, options, generation, from, retryUntil);
         mustCheckStart = false;
         unreportedLoss = null;
+        lostBelow = 0;
     }
 
     private void subscribe() {
         if (maySubscribe && positions == null) {
-            positions = new Subscription(assignment.positionStream(), expected, event -> {
-                if (event instanceof FeedEvent.Entry entry) {
-                    observe(entry.offset(), entry.message());
-                }
-            });
+            positions = new Subscription(assignment.positionStream(), expected);
         }
         if (maySubscribe && entries == null && stored != null && (isOwner() || isDue(storedSeenMs + PROBE_DELAY_MS))) {
             entries = new Subscription(
-                    assignment.streams(), new Bookmark(expected.logId(), backlog.readEnd()), this::receive);
+                    backlog.isRetry() ? assignment.failedStream() : assignment.streams(),
+                    new Bookmark(expected.logId(), backlog.readEnd()));
         }
     }
 
-    private void receive(FeedEvent event) {
-        if (event instanceof FeedEvent.Trimmed) {
-            noteLoss(backlog.readEnd(), event.bookmark().offset());
+    private void receive(FeedEvent event, FeedEvent.Entry toHandle, boolean isLost) {
+        if (backlog.isRetry() && backlog.readEnd() >= backlog.retryUntil()) {
+            return;
+        }
+        if (event instanceof FeedEvent.Trimmed || isLost) {
+            noteLoss(event.bookmark().offset());
         } else if (backlog.readEnd() == 0) {
             mustCheckStart = true;
         }
-        backlog.add(event);
+        backlog.add(event, toHandle);
     }
 
     private void checkStart(FeedPage page) {
         mustCheckStart = false;
         if (page.start() > 0) {
-            noteLoss(0, page.start());
-            backlog.add(new FeedEvent.Trimmed(new Bookmark(page.next().logId(), backlog.readEnd())));
+            noteLoss(page.start());
+            backlog.add(new FeedEvent.Trimmed(new Bookmark(page.next().logId(), backlog.readEnd())), null);
         }
     }
 
-    private void noteLoss(long from, long start) {
-        unreportedLoss = "may have lost entries" + (from == 0 ? ", unless it is new" : "")
-                + ": the log was trimmed to offset " + start + " before it had read that far";
+    private void noteLoss(long below) {
+        lostBelow = Math.max(lostBelow, below);
+        unreportedLoss =
+                "may have lost entries below offset " + below + ": the log was trimmed before they were handled";
     }
 
     private void unsubscribe() {
@@ -427,12 +641,10 @@ final class ConsumerRules {
     }
 
     private final class Subscription implements Surroundings.Reader {
-        private final Consumer<FeedEvent> receiver;
         private final Runnable cancel;
         private boolean isCancelled;
 
-        Subscription(String streams, Bookmark from, Consumer<FeedEvent> receiver) {
-            this.receiver = receiver;
+        Subscription(String streams, Bookmark from) {
             this.cancel = world.follow(streams, from, this);
         }
 
@@ -442,9 +654,11 @@ final class ConsumerRules {
         }
 
         @Override
-        public void accept(FeedEvent event) {
-            if (!isCancelled) {
-                receiver.accept(event);
+        public void accept(FeedEvent event, FeedEvent.Entry toHandle, boolean isLost) {
+            if (this == entries) {
+                receive(event, toHandle, isLost);
+            } else if (this == positions && event instanceof FeedEvent.Entry entry) {
+                observe(entry.offset(), entry.timestamp(), entry.message());
             }
         }
 
@@ -469,7 +683,9 @@ final class ConsumerRules {
         return isOwner()
                 && nowMs < leaseStartMs + options.leaseMs() * 2 / 3
                 && !isStopping()
-                && !isHandling
+                && handling == null
+                && !isRetryDue()
+                && namesSuspect()
                 && demand > 0
                 && backlog.canTake(nowMs);
     }
@@ -483,20 +699,78 @@ final class ConsumerRules {
         if (!canDeliver()) {
             return null;
         }
-        isHandling = true;
         demand -= demand == Long.MAX_VALUE ? 0 : 1;
-        return backlog.take();
+        handling = backlog.take();
+        return handling;
     }
 
-    void returned() {
-        isHandling = false;
+    /** @return false if the instance has stopped waiting for this call of the handler */
+    boolean returned(Attempt attempt) {
+        if (handling != attempt) {
+            return false;
+        }
+        handling = null;
+        overruledMs = NEVER;
+        isHandlerInterrupted = false;
+        return true;
+    }
+
+    /** Returns the attempt for which the instance waits to return; {@code null} for none. */
+    Attempt handling() {
+        return handling;
+    }
+
+    private void overruleHandler() {
+        overruledMs = handling == null ? NEVER : Math.min(overruledMs, world.nowMs());
+    }
+
+    private boolean isOverruled() {
+        return overruledMs != NEVER;
+    }
+
+    /**
+     * A rewind must also free a consumer whose handler hangs. The instance interrupts the handler, and is silent, so that a
+     * standby takes over. Without a standby, the instance finally continues beside that handler.
+     */
+    private void endOverruledHandler() {
+        if (isOverruled() && !isHandlerInterrupted && isDue(overruledMs + options.leaseMs() / 3)) {
+            isHandlerInterrupted = true;
+            report(
+                    WARNING,
+                    "interrupts its handler at " + handling + ", because an operator has moved the position",
+                    null);
+            world.interruptHandler();
+        }
+        if (isOverruled() && isDue(overruledMs + 2 * options.leaseMs())) {
+            report(WARNING, "no longer waits for its handler at " + handling, null);
+            returned(handling);
+        }
     }
 
     void acknowledge(Attempt attempt) {
         backlog.acknowledge(attempt);
+        for (int i = 0;
+                !hasWarnedOfLoop
+                        && attempt.state == State.ACKNOWLEDGED
+                        && i < attempt.output().size();
+                i++) {
+            String stream = attempt.output().get(i).stream();
+            hasWarnedOfLoop = assignment.reads(stream);
+            if (hasWarnedOfLoop) {
+                report(
+                        WARNING,
+                        "appends to " + stream + ", which it reads; its handler must ignore those entries, or it loops",
+                        null);
+            }
+        }
     }
 
-    void fail(Attempt attempt, String error, Throwable cause) {
+    /** @param isPlatformStopping true if the process or the handler's executor is stopping, which may have caused the failure */
+    void fail(Attempt attempt, String error, Throwable cause, boolean isPlatformStopping) {
+        if (isStopping() || isPlatformStopping) {
+            backlog.excuse(attempt, world.nowMs());
+            return;
+        }
         backlog.fail(attempt, error, world.nowMs()).ifPresent(text -> {
             warnOfEntry(text, cause);
             world.ifErased(attempt.entry(), () -> skipErased(attempt.entry()));
@@ -526,7 +800,7 @@ final class ConsumerRules {
 
     /** Returns whether a stop no longer waits for the handler. */
     private boolean isDrained() {
-        if (isStopping() && !isHandling && !backlog.hasOpen()) {
+        if (isStopping() && handling == null && !backlog.hasOpen()) {
             drainUntilMs = Math.min(drainUntilMs, nowMs);
         }
         return isDue(drainUntilMs);
@@ -557,7 +831,7 @@ final class ConsumerRules {
 
     private void end() {
         unsubscribe();
-        restart(0, 0);
+        restart(0, 0, 0);
         request = null;
         readProblem = null;
         appendProblem = null;
@@ -582,7 +856,17 @@ final class ConsumerRules {
             return Optional.of(
                     "Consumer " + assignment.name() + ": " + backlog.retry().why());
         }
+        long failed = Math.min(backlog.failedInARow(), failedEntries()); // 0 once an operator has dismissed them
+        if (why == null && failed > 0) {
+            why = "has set its last " + (failed == 1 ? "entry" : failed + " entries") + " aside in "
+                    + assignment.failedStream();
+        }
         return Optional.ofNullable(why).map(this::withName);
+    }
+
+    /** Returns the number of failed entries in the newest position. */
+    long failedEntries() {
+        return stored == null ? 0 : stored.setbacks().failed();
     }
 
     private void warnOfLastingState() {

@@ -24,7 +24,8 @@ public interface Delivery {
     String logId();
 
     /**
-     * Returns a number that starts at 0, and that each rewind of the consumer raises.
+     * Returns a number that starts at 0, and that each rewind of the consumer raises. An entry that a
+     * {@linkplain Consumers#retry retry} delivers has a negative generation of its own.
      *
      * <p>A handler that writes to a database keeps a row there with the highest offset that it has handled, keyed by
      * the consumer's name, the {@linkplain #logId id of the log} and the generation. It changes that row in the same
@@ -34,7 +35,7 @@ public interface Delivery {
      */
     long generation();
 
-    /** Returns 1 for the first attempt at this entry, and one more after each failure. Each instance counts by itself. */
+    /** Returns 1 for the first attempt at this entry, and one more after each failure. With limited attempts, the end of an owner counts as a failure. */
     int attempt();
 
     /**

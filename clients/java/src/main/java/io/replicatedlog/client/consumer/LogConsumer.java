@@ -13,7 +13,7 @@ public interface LogConsumer extends AutoCloseable {
     boolean isActive();
 
     /**
-     * Returns why the consumer makes no progress, for a health check: an entry has failed, the log cannot be reached or
+     * Returns why the consumer makes no progress, for a health check: the latest entry has failed or was set aside, the log cannot be reached or
      * does not store the position, or the consumer has {@linkplain #ended ended} with a failure. Sends no request.
      */
     Optional<String> failure();
@@ -45,7 +45,8 @@ public interface LogConsumer extends AutoCloseable {
      * Completes when the consumer was closed. Completes exceptionally with a
      * {@link io.replicatedlog.client.RefusedException} if the consumer cannot work with its token, which needs the roles
      * {@code log-consumer:NAME}, {@code log-reader:STREAMS} for its input and {@code log-writer:STREAMS} for its output, or wider
-     * ones; the consumer also logs that. After any other failure, such as a log that is read-only or
+     * ones; the consumer also logs that. Also completes exceptionally if an operator deletes the consumer, or an internal step
+     * fails, as for lack of memory. After any other failure, such as a log that is read-only or
      * cannot be reached, the consumer logs a warning and tries again.
      */
     CompletionStage<Void> ended();

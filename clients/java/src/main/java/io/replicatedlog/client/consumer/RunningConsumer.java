@@ -13,6 +13,8 @@ import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
+import io.replicatedlog.client.internal.threads.FullHeap;
+import io.replicatedlog.client.internal.threads.HandlerThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -47,11 +50,15 @@ final class RunningConsumer implements LogConsumer {
     /** Has the name that applications know. */
     private static final Logger LOG = Logger.getLogger(LogConsumer.class.getName());
 
-    /** The number of entries after which the thread is returned to the executor, which may have other work for it. */
-    private static final int MAX_ENTRIES_IN_A_ROW = 10_000;
+    /** The time after which the thread is returned to the executor, which may have other work for it. */
+    private static final long TURN_NANOS = 10_000_000;
+
+    /** The longest sleep of the consumer's thread, which also watches the heap. */
+    private static final long WATCH_MS = 1_000;
 
     private final Assignment assignment;
-    private final LogClient log;
+    private final Supplier<LogClient> clients;
+    private final int attempts;
     private final Executor executor;
     private final boolean isAnyThreadAllowed;
     private final AsyncEntryHandler handler;
@@ -72,16 +79,25 @@ final class RunningConsumer implements LogConsumer {
     /** The reader whose subscription waits for room; {@code null} for none. */
     private Surroundings.Reader blocked;
 
-    /** Set while a thread calls the handler, or the executor has a task for that. */
+    /** Set while the executor has a task that will call the handler. */
     private boolean isDispatched;
 
+    /** The thread of the latest call of the handler, until that call returns; otherwise {@code null}. */
     private volatile Thread handlerThread;
+
+    /** Replaced by the consumer's thread after the heap was full. */
+    private volatile LogClient log;
+
+    private final FullHeap heap = new FullHeap();
+
+    /** A failure after which the rules may be in any state. Setting it needs no memory. */
+    private volatile Throwable broken;
 
     /** The latest subscription to positions, which even an idle consumer has; {@code null} before the first one. */
     private volatile Follower positions;
 
     /**
-     * @param log a client for this consumer alone, which closes it
+     * @param clients creates a client for this consumer alone, which closes it
      * @param executor never runs a task on the calling thread
      * @param isAnyThreadAllowed true if the handler may also run on the thread that brings its entry
      */
@@ -89,12 +105,14 @@ final class RunningConsumer implements LogConsumer {
             Assignment assignment,
             ConsumerOptions options,
             String self,
-            LogClient log,
+            Supplier<LogClient> clients,
             Executor executor,
             boolean isAnyThreadAllowed,
             AsyncEntryHandler handler) {
         this.assignment = assignment;
-        this.log = log;
+        this.clients = clients;
+        this.log = clients.get();
+        this.attempts = options.attempts();
         this.executor = executor;
         this.isAnyThreadAllowed = isAnyThreadAllowed;
         this.handler = handler;
@@ -109,46 +127,65 @@ final class RunningConsumer implements LogConsumer {
     }
 
     private void run() {
-        try {
-            for (Runnable task = nextTask(); task != null; task = nextTask()) {
-                runOrAbort(task);
+        while (!ended.isDone()) {
+            try {
+                for (Runnable task = nextTask(); task != null; task = nextTask()) {
+                    runOrAbort(task);
+                }
+                log.close();
+                locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
+            } catch (Throwable e) { // without memory, even the end fails; so try it again
+                broken = broken == null ? e : broken;
+                LockSupport.parkNanos(TURN_NANOS);
             }
-            log.close();
-            locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
-        } catch (Throwable e) { // for example out of memory
-            ended.completeExceptionally(e);
-            LOG.log(Level.SEVERE, e, () -> "Consumer " + assignment.name() + " has stopped");
         }
     }
 
     /** Waits for a task; returns {@code null} after the last one. */
-    private Runnable nextTask() {
+    private Runnable nextTask() throws InterruptedException {
         lock.lock();
         try {
             while (tasks.isEmpty() && !rules.isEnded()) {
-                wakeMs = rules.advance();
-                wakeReader();
+                if (broken == null && heap.wasFull()) {
+                    recover();
+                }
+                wakeMs = advance();
                 if (mustDispatch()) {
                     tasks.add(this::dispatch);
                 }
                 if (tasks.isEmpty() && !rules.isEnded()) {
-                    hasTask.await(wakeMs - nowMs(), MILLISECONDS);
+                    hasTask.await(Math.min(WATCH_MS, wakeMs - nowMs()), MILLISECONDS);
                 }
             }
+            return tasks.poll();
         } catch (InterruptedException | RuntimeException | Error e) {
-            rules.abort("its thread has failed or was interrupted", e);
-            wakeReader();
+            broken = broken == null ? e : broken; // before the lock is free
+            throw e;
         } finally {
             lock.unlock();
         }
-        return locked(tasks::poll);
+    }
+
+    /** Any thread of the client may have lost a step for lack of memory. */
+    private void recover() {
+        LogClient doubtful = log;
+        log = clients.get();
+        tasks.add(doubtful::close);
+        rules.recover("the heap of this process was full");
+        if (handlerThread == null) {
+            rules.returned(rules.handling());
+        }
+        isDispatched = false;
     }
 
     private void runOrAbort(Runnable task) {
         try {
             task.run();
+        } catch (OutOfMemoryError e) {
+            heap.markFull();
         } catch (Throwable e) {
-            change(() -> rules.abort("an internal step has failed", e));
+            broken = e;
+            change(() -> {});
         }
     }
 
@@ -174,22 +211,27 @@ final class RunningConsumer implements LogConsumer {
 
     /** Needs the lock. @return false if the consumer has ended */
     private boolean apply(Runnable event) {
+        long dueMs;
         try {
             event.run();
-            advance();
-        } catch (RuntimeException | Error e) { // the rules may be in any state, so they must not store a position
-            rules.abort("an internal step has failed", e);
-            advance();
+            dueMs = advance();
+        } catch (RuntimeException | Error e) {
+            broken = broken == null ? e : broken;
+            dueMs = advance();
+        }
+        if (dueMs < wakeMs || !tasks.isEmpty() || rules.isEnded()) {
+            hasTask.signal();
         }
         return !rules.isEnded();
     }
 
-    private void advance() {
-        long dueMs = rules.advance();
-        if (dueMs < wakeMs || !tasks.isEmpty() || rules.isEnded()) {
-            hasTask.signal();
+    private long advance() {
+        if (broken != null) { // the rules must not store a position
+            rules.abort("an internal step has failed, or its thread was interrupted", broken);
         }
+        long dueMs = rules.advance();
         wakeReader();
+        return dueMs;
     }
 
     private void wakeReader() {
@@ -213,17 +255,16 @@ final class RunningConsumer implements LogConsumer {
     /** Calls the handler for one entry after another. @param first {@code null} for none */
     private void deliverFrom(Attempt first) {
         Attempt next = first;
-        for (int count = 1; next != null; count++) {
+        for (long turnEnd = System.nanoTime() + TURN_NANOS; next != null; ) {
             Attempt attempt = next;
             boolean isAcknowledged = call(attempt);
             Runnable returned = () -> {
-                isDispatched = false;
-                rules.returned();
+                rules.returned(attempt);
                 if (isAcknowledged) {
                     rules.acknowledge(attempt);
                 }
             };
-            if (count == MAX_ENTRIES_IN_A_ROW) {
+            if (System.nanoTime() - turnEnd > 0) {
                 change(returned);
                 return;
             }
@@ -233,12 +274,17 @@ final class RunningConsumer implements LogConsumer {
 
     /** Tells the rules of an event. @return the attempt for which the caller must call the handler; {@code null} for none */
     private Attempt take(Runnable event) {
-        return locked(() -> apply(event) && mustDispatch() ? rules.deliver() : null);
+        return locked(() -> {
+            Attempt next = apply(event) && !isDispatched ? rules.deliver() : null;
+            if (next != null) {
+                handlerThread = Thread.currentThread();
+            }
+            return next;
+        });
     }
 
     /** @return true if the handler has acknowledged the entry by returning */
     private boolean call(Attempt attempt) {
-        handlerThread = Thread.currentThread();
         try {
             CompletionStage<?> result = Objects.requireNonNull(handler.handle(attempt), "The handler returned null");
             if (result == ACKNOWLEDGED) {
@@ -248,10 +294,20 @@ final class RunningConsumer implements LogConsumer {
         } catch (Throwable e) {
             settle(attempt, e);
         } finally {
-            handlerThread = null;
-            Thread.interrupted(); // the next call has a flag of its own
+            leaveHandler();
         }
         return false;
+    }
+
+    /** Under the lock, so that no interrupt of this consumer reaches the thread afterwards. */
+    private void leaveHandler() {
+        lock.lock();
+        try {
+            handlerThread = handlerThread == Thread.currentThread() ? null : handlerThread;
+        } finally {
+            lock.unlock();
+        }
+        Thread.interrupted(); // the next call has a flag of its own
     }
 
     private void settle(Attempt attempt, Throwable failure) {
@@ -262,7 +318,9 @@ final class RunningConsumer implements LogConsumer {
         Throwable cause = unwrap(failure);
         String error = describe(cause);
         attempt.refuseOutput();
-        change(() -> rules.fail(attempt, error, cause));
+        boolean isStopping =
+                attempt.attempt() >= attempts && executor instanceof HandlerThreads threads && threads.isStopping();
+        change(() -> rules.fail(attempt, error, cause, isStopping));
     }
 
     private static String describe(Throwable failure) {
@@ -288,6 +346,14 @@ final class RunningConsumer implements LogConsumer {
                 .or(() -> Optional.ofNullable(positions)
                         .flatMap(Follower::failure)
                         .map(why -> "Consumer " + assignment.name() + " cannot follow the log: " + why));
+    }
+
+    String name() {
+        return assignment.name();
+    }
+
+    long failedEntries() {
+        return locked(rules::failedEntries);
     }
 
     @Override
@@ -328,6 +394,18 @@ final class RunningConsumer implements LogConsumer {
         @Override
         public long nowMs() {
             return RunningConsumer.this.nowMs();
+        }
+
+        @Override
+        public long wallClockMs() {
+            return System.currentTimeMillis();
+        }
+
+        @Override
+        public void interruptHandler() {
+            if (handlerThread != null) {
+                handlerThread.interrupt();
+            }
         }
 
         @Override
@@ -395,9 +473,15 @@ final class RunningConsumer implements LogConsumer {
         @Override
         public Runnable follow(String streams, Bookmark from, Reader reader) {
             boolean mayDeliver = isAnyThreadAllowed && streams.equals(assignment.streams());
+            Consumer<FeedEvent> receiver = streams.equals(assignment.failedStream())
+                    ? event -> receiveRecord(reader, event)
+                    : event -> receive(
+                            reader,
+                            () -> reader.accept(event, event instanceof FeedEvent.Entry entry ? entry : null, false),
+                            mayDeliver);
             CompletableFuture<Follower> started = new CompletableFuture<>();
             tasks.add(() -> {
-                Follower follower = log.feed(streams).follow(from, event -> receive(reader, event, mayDeliver));
+                Follower follower = log.feed(streams).follow(from, receiver);
                 started.complete(follower);
                 if (streams.equals(assignment.positionStream())) {
                     positions = follower;
@@ -410,18 +494,29 @@ final class RunningConsumer implements LogConsumer {
             return () -> tasks.add(() -> started.thenAccept(Follower::close));
         }
 
+        /** Reads the entry that a record names. A failure ends the subscription. */
+        private void receiveRecord(Reader reader, FeedEvent event) {
+            FailedRecord.Original original = event instanceof FeedEvent.Entry entry
+                    ? FailedRecord.parse(entry)
+                            .filter(record -> assignment.reads(record.stream()))
+                            .map(record -> record.original(log, entry))
+                            .orElse(FailedRecord.Original.NONE)
+                    : FailedRecord.Original.NONE;
+            receive(reader, () -> reader.accept(event, original.entry(), original.isLost()), false);
+        }
+
         /**
          * Blocks the subscription while the reader has no room. The client then stops reading, too.
          *
          * @param mayDeliver true to call the handler on this thread, which is much faster than to wake another one
          */
-        private void receive(Reader reader, FeedEvent event, boolean mayDeliver) {
+        private void receive(Reader reader, Runnable event, boolean mayDeliver) {
             Runnable accept = () -> {
                 while (!reader.hasRoom()) {
                     blocked = reader;
                     hasRoom.awaitUninterruptibly();
                 }
-                reader.accept(event);
+                event.run();
             };
             if (mayDeliver) {
                 runOrAbort(() -> deliverFrom(take(accept)));

@@ -21,6 +21,12 @@ interface Surroundings {
     /** Returns the time of a monotonic clock, from 0. */
     long nowMs();
 
+    /** Returns the time since 1970, by a clock that may be wrong. */
+    long wallClockMs();
+
+    /** Asks the running handler to end. */
+    void interruptHandler();
+
     /** Asks the log about an entry, and runs the action if the entry is erased. A failed request has no effect. */
     void ifErased(FeedEvent.Entry entry, Runnable action);
 
@@ -38,7 +44,11 @@ interface Surroundings {
     /** Returns why the pending append has no answer, if that is known. */
     Optional<String> whyLate();
 
-    /** @return ends the subscription; events may still arrive afterwards */
+    /**
+     * Follows streams. For the consumer's own {@code failed:NAME}, also reads the entry that each record names.
+     *
+     * @return ends the subscription; events may still arrive afterwards
+     */
     Runnable follow(String streams, Bookmark from, Reader reader);
 
     /** @param cause {@code null} for none */
@@ -50,7 +60,11 @@ interface Surroundings {
         /** Returns whether {@link #accept} may be called. */
         boolean hasRoom();
 
-        void accept(FeedEvent event);
+        /**
+         * @param toHandle the event's entry, or the one that a record names; {@code null} for none, and for an erased one
+         * @param isLost true for a record whose entry is trimmed, and that has no copy
+         */
+        void accept(FeedEvent event, FeedEvent.Entry toHandle, boolean isLost);
 
         /** The subscription has ended. */
         void failed(Failure failure);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Checks each delivery and each stored position against the log. A failure starts with the name of its invariant. */
 final class ConsumerInvariants {
@@ -22,7 +23,13 @@ final class ConsumerInvariants {
     static final String ONE_ACTIVE = "one instance delivers";
     static final String OUTPUT_ONCE = "output is stored once";
     static final String PROGRESS = "the consumer catches up";
-    static final String IDLE = "an idle consumer writes nothing";
+    static final String IDLE = "an idle consumer writes one position an hour";
+    static final String VISIBLE = "an operator sees each failed or lost entry";
+    static final String OUTAGE = "time without a log does not count against a lease";
+    static final String PROMPT = "a lease that is long over costs no wait";
+    static final String RETRY = "the owner carries out a retry";
+    static final String BLAME = "only the entry that a position names is blamed for the end of an owner";
+    static final String NO_FALSE_LOSS = "a running consumer stays ahead of a trim";
 
     /** The stream to which handlers append the offsets of their entries. */
     static final String BILLS = "bills";
@@ -69,7 +76,7 @@ final class ConsumerInvariants {
         if (!attempt.logId().equals(log.id)) {
             return; // the instance cannot know yet
         }
-        Optional<StoredPosition> last = log.lastPosition().map(SimulatedLog::parse);
+        Optional<StoredPosition> last = log.position();
         check(
                 ONE_ACTIVE,
                 last.isEmpty()
@@ -90,7 +97,7 @@ final class ConsumerInvariants {
 
     void finished(SimulatedInstance instance, Attempt attempt, boolean isSuccess) {
         Key key = key(instance, attempt);
-        if (isSuccess || attempt.attempt() >= instance.options.attempts()) {
+        if (isSuccess || attempt.attempt() >= instance.options.attempts() && !instance.isStopping) {
             handled.add(key);
             if (unfailed.get(key) == attempt && (!isSuccess || !attempt.output().isEmpty())) {
                 withOutput.add(key);
@@ -108,6 +115,16 @@ final class ConsumerInvariants {
         if (old.isPresent()) {
             checkWriter(writer, position, last.get());
         }
+        if (old.filter(before ->
+                        before.setbacks().retried() != position.setbacks().retried())
+                .isPresent()) {
+            checkRetry(writer, position, old.get(), output);
+            return;
+        }
+        old.ifPresent(before -> checkSetbacks(position, before, output, 0));
+        if (old.isEmpty() && position.setbacks().retried() > 0) {
+            return; // the trimmed position may have been that of a retry
+        }
         List<Long> passed = offsets(old.map(StoredPosition::next).orElse((long) log.start), position.next());
         List<Long> outputs = output.stream().map(ConsumerInvariants::offsetOf).toList();
         for (long offset : passed) {
@@ -117,7 +134,18 @@ final class ConsumerInvariants {
             Key key = new Key(writer.name, log.id, position.generation(), offset);
             boolean isReportedLost =
                     offset < log.start && writer.reports.stream().anyMatch(text -> text.contains("may have lost"));
-            check(NO_GAP, handled.contains(key) || isReportedLost, () -> position + " passes offset " + offset);
+            check(
+                    VISIBLE,
+                    handled.contains(key)
+                            || !isReportedLost
+                            || offset < position.setbacks().lostBelow()
+                            || isUnfenced(writer)
+                            || isBlamed(output, offset, offset),
+                    () -> position + " hides the loss of offset " + offset);
+            check(
+                    NO_GAP,
+                    handled.contains(key) || isReportedLost || isBlamed(output, offset, offset),
+                    () -> position + " passes offset " + offset);
             check(
                     OUTPUT_ONCE,
                     !withOutput.contains(key) || outputs.contains(offset) || isReportedLost,
@@ -131,10 +159,63 @@ final class ConsumerInvariants {
                 () -> position + " after " + old + " has the output of " + outputs);
     }
 
-    private boolean wasPassed(long offset, long generation) {
+    /** An instance that has found no position is new, and earlier entries are no loss to it. */
+    private static boolean isUnfenced(SimulatedInstance writer) {
+        return writer.reports.stream().anyMatch(text -> text.contains("unless it is new"));
+    }
+
+    /** Returns whether the output sets an entry aside for having ended its owners. */
+    private boolean isBlamed(List<Output> output, long offset, long place) {
+        boolean isBlamed =
+                output.stream().anyMatch(one -> one.message().contains("fell silent") && offsetOf(one) == offset);
+        check(
+                BLAME,
+                !isBlamed
+                        || positions()
+                                .anyMatch(earlier -> earlier.attempts() > 0
+                                        && (earlier.next() == place
+                                                || earlier.setbacks().retried() == place)),
+                () -> "no position has named offset " + offset);
+        return isBlamed;
+    }
+
+    private void checkRetry(
+            SimulatedInstance writer, StoredPosition position, StoredPosition old, List<Output> output) {
+        List<Entry> passed = log.of(BILLING.failedStream())
+                .filter(record -> record.offset() >= old.setbacks().retried())
+                .filter(record -> record.offset() < position.setbacks().retried())
+                .toList();
+        check(NO_GAP, position.next() == old.next(), () -> position + " moves on in a retry, after " + old);
+        for (Entry record : passed) {
+            long offset = FailedRecord.parse(record).orElseThrow().offset();
+            check(
+                    VISIBLE,
+                    handled.contains(new Key(writer.name, log.id, -record.offset(), offset))
+                            || record.offset() < position.setbacks().lostBelow()
+                            || isBlamed(output, offset, record.offset()),
+                    () -> position + " passes the record at offset " + record.offset());
+        }
+        checkSetbacks(position, old, output, passed.size());
+    }
+
+    private static void checkSetbacks(StoredPosition position, StoredPosition old, List<Output> output, int retried) {
+        long added = output.stream()
+                .filter(one -> one.stream().equals(BILLING.failedStream()))
+                .count();
+        check(
+                VISIBLE,
+                position.setbacks().failed() >= old.setbacks().failed() - retried + added
+                        && position.setbacks().lostBelow() >= old.setbacks().lostBelow(),
+                () -> position + " with " + added + " records follows " + old);
+    }
+
+    private Stream<StoredPosition> positions() {
         return log.of(BILLING.positionStream())
-                .map(SimulatedLog::parse)
-                .anyMatch(earlier -> earlier.generation() == generation && earlier.next() > offset);
+                .flatMap(entry -> StoredPosition.parse(entry.offset(), entry.message()).stream());
+    }
+
+    private boolean wasPassed(long offset, long generation) {
+        return positions().anyMatch(earlier -> earlier.generation() == generation && earlier.next() > offset);
     }
 
     private void checkWriter(SimulatedInstance writer, StoredPosition position, Entry last) {
@@ -147,6 +228,26 @@ final class ConsumerInvariants {
                 isEntitled && position.generation() == old.generation() && position.next() >= old.next(),
                 () -> writer.name + " stores " + position + " " + (time.nowMs() - last.timestamp()) + " ms after "
                         + old);
+        if (!old.owner().isEmpty() && !old.owner().equals(writer.name) && !isLongOver(writer, last, old)) {
+            // A standby asks six times in a lease, so it can miss that much of each outage.
+            long unseenMs = old.leaseMs() / 6 + 1;
+            long awayMs = log.outages.stream()
+                    .mapToLong(away -> Math.max(
+                            0, Math.min(away[1], time.nowMs()) - Math.max(away[0], last.timestamp()) - unseenMs))
+                    .sum();
+            check(
+                    OUTAGE,
+                    time.nowMs() - awayMs >= last.timestamp() + old.leaseMs(),
+                    () -> writer.name + " takes over from " + old + ", but the log was away for " + awayMs + " ms");
+        }
+    }
+
+    private boolean isLongOver(SimulatedInstance writer, Entry last, StoredPosition old) {
+        return writer.startMs + 5_000 >= last.timestamp() + 2 * old.leaseMs()
+                || offsets(Math.max(old.next(), log.start), log.end()).stream()
+                        .limit(1)
+                        .anyMatch(first ->
+                                log.entries.get(first.intValue()).timestamp() >= last.timestamp() + old.leaseMs());
     }
 
     private static long offsetOf(Output output) {
@@ -155,13 +256,11 @@ final class ConsumerInvariants {
                 : Long.parseLong(output.message());
     }
 
-    /** Checks that the stored position is behind all entries. */
-    void checkCaughtUp() {
-        long next = log.lastPosition()
-                .map(SimulatedLog::parse)
-                .map(StoredPosition::next)
-                .orElse(0L);
+    /** Checks that the stored position is behind all entries, and that no retry is left. */
+    void checkCaughtUp(String invariant) {
+        long next = log.position().map(StoredPosition::next).orElse(0L);
         List<Long> unread = offsets(Math.max(next, log.start), log.end());
-        check(PROGRESS, unread.isEmpty(), () -> "unread: " + unread);
+        check(invariant, unread.isEmpty(), () -> "unread: " + unread);
+        check(invariant, log.position().orElseThrow().setbacks().retryUntil() == 0, log.position()::toString);
     }
 }

@@ -31,20 +31,145 @@ class ConsumerRulesTest {
     /** The time that the handler needs for an entry. It fails the message "bad", and never ends "hangs". */
     private long handlerMs;
 
-    @Test
-    void shouldTakeOverOneLeaseAfterEntriesAreUnread() {
+    @ParameterizedTest
+    @CsvSource({"3000, 15000", "600000, 500"})
+    void shouldTakeOverOneLeaseAfterEntriesAreUnreadUnlessTheLeaseWasOver(long idleMs, long waitMs) {
         SimulatedInstance owner = start("a", DEFAULTS);
         SimulatedInstance other = start("b", DEFAULTS);
         owner.isKilled = true;
-        time.pass(600_000);
+        time.pass(idleMs);
         assertThat(other.rules.isOwner()).isFalse();
 
         order("first");
-        time.pass(15_000);
+        time.pass(waitMs);
         assertThat(delivered).isEmpty();
-        time.pass(10);
+        time.pass(30);
 
         assertThat(messages()).containsExactly("first");
+    }
+
+    @Test
+    void shouldLeaveAnEntryToItsOwnerAfterAMinuteWithoutTheLog() {
+        handlerMs = 120_000;
+        start("a", DEFAULTS);
+        start("b", DEFAULTS);
+        order("long");
+        time.pass(7_000);
+
+        log.goAway(60_000);
+        time.pass(200_000);
+
+        assertThat(messages()).containsExactly("long");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, 5000", "false, true, 15000", "false, false, 30000"})
+    void shouldContinueAfterARewindPastAHangingHandler(boolean isInterruptible, boolean hasStandby, long waitMs) {
+        SimulatedInstance owner = start("a", DEFAULTS);
+        if (hasStandby) {
+            start("b", DEFAULTS);
+        }
+        if (isInterruptible) {
+            owner.onInterrupt = () -> owner.finish(delivered.get(0), 0, false);
+        }
+        order("hangs");
+        long next = log.append("order-1", "next");
+        time.pass(60_000);
+
+        log.rewind(next);
+        time.pass(waitMs + 1_300);
+
+        assertThat(messages()).containsExactly("hangs", "next");
+    }
+
+    @Test
+    void shouldSetAsideOnlyTheEntryThatEndsTheProcess() {
+        List.of("good", "fatal", "last").forEach(this::order);
+
+        for (String name : List.of("a", "b", "c")) {
+            start(name, DEFAULTS.attempts(2));
+            time.pass(20_000);
+        }
+
+        assertThat(messages()).containsExactly("good", "fatal", "good", "fatal", "last");
+        assertThat(log.of("failed:billing"))
+                .singleElement()
+                .asString()
+                .contains("\"attempts\":2", "\"message\":\"fatal\"");
+    }
+
+    @Test
+    void shouldCountFailedEntriesAndDeliverThemAgain() {
+        SimulatedInstance owner = start("a", DEFAULTS.attempts(1));
+        List.of("bad 1", "bad 2").forEach(this::order);
+        time.pass(1_000);
+        assertThat(owner.rules.failedEntries()).isEqualTo(2);
+        assertThat(owner.rules.failure())
+                .contains("Consumer billing has set its last 2 entries aside in failed:billing");
+        owner.handler = (self, attempt) -> {
+            delivered.add(attempt);
+            self.finish(attempt, 0, !"bad 2".equals(attempt.message()));
+        };
+
+        log.retry();
+        order("good");
+        time.pass(2_000);
+
+        assertThat(messages()).containsExactly("bad 1", "bad 2", "bad 1", "bad 2", "good");
+        assertThat(delivered.subList(2, 4))
+                .map(Attempt::generation)
+                .doesNotHaveDuplicates()
+                .allMatch(number -> number < 0);
+        assertThat(owner.rules.failedEntries()).isOne();
+        assertThat(owner.rules.failure()).isEmpty();
+    }
+
+    @Test
+    void shouldEndWhenItIsDeletedAndLetTheNextInstanceBeginAnew() {
+        SimulatedInstance running = start("a", DEFAULTS);
+        order("first");
+        time.pass(2_000);
+
+        log.store(StoredPosition.deleted(1, log.end()));
+        time.pass(10);
+        start("b", DEFAULTS);
+
+        assertThat(running.rules.endCause().orElseThrow()).hasMessage("Consumer billing was deleted");
+        assertThat(delivered).map(Attempt::generation).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void shouldWarnOnceOfOutputThatItReadsItself() {
+        SimulatedInstance owner = start("a", DEFAULTS);
+        owner.handler = (self, attempt) -> {
+            attempt.append("order-2", Long.toString(attempt.offset()));
+            self.finish(attempt, 0, true);
+        };
+
+        order("first");
+        time.pass(500);
+
+        assertThat(owner.reports)
+                .filteredOn(line -> line.contains("appends to order-2, which it reads"))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "hello | not a JSON object",
+                "{'next':1} | streams",
+                "{'streams':'a'} | next",
+                "{'streams':'a','next':1.5} | a whole number from 0 to 9",
+                "{'streams':'a','next':10} | a whole number from 0 to 9",
+                "{'streams':'a','next':1,'owner':'a b'} | owner",
+                "{'hold':3} | repeat it"
+            })
+    void shouldSayWhatIsWrongWithAPosition(String position, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> StoredPosition.require(9, position.replace('\'', '"')))
+                .withMessageContaining(cause);
     }
 
     @Test
@@ -103,7 +228,7 @@ class ConsumerRulesTest {
                 .containsExactly(
                         "{\"stream\":\"order-1\",\"offset\":1,\"attempts\":2,\"error\":\"no luck\",\"message\":\"bad\"}",
                         "{\"stream\":\"order-1\",\"offset\":2,\"attempts\":2,\"error\":\"no luck\"}");
-        invariants.checkCaughtUp();
+        invariants.checkCaughtUp(ConsumerInvariants.PROGRESS);
     }
 
     @Test
@@ -140,7 +265,7 @@ class ConsumerRulesTest {
         order("second");
         time.pass(10);
 
-        owner.after(0, owner.rules::stop);
+        owner.stop();
         time.pass(3_010);
 
         assertThat(owner.rules.isEnded()).isTrue();
@@ -154,7 +279,7 @@ class ConsumerRulesTest {
         time.pass(10);
         log.refusal = Failure.Kind.UNKNOWN;
 
-        owner.after(0, owner.rules::stop);
+        owner.stop();
         time.pass(7_000);
 
         assertThat(owner.rules.isEnded()).isTrue();
@@ -240,7 +365,7 @@ class ConsumerRulesTest {
         order("kept");
         log.start = 1;
         SimulatedInstance first = start("a", DEFAULTS);
-        first.after(0, first.rules::stop);
+        first.stop();
 
         SimulatedInstance second = start("b", DEFAULTS);
         time.pass(5_000);
@@ -273,11 +398,12 @@ class ConsumerRulesTest {
     @ParameterizedTest
     @CsvSource({"1, 4096", "1048576, 4"})
     void shouldHoldALimitedPartOfTheLog(int characters, int entries) {
-        Backlog backlog = new Backlog(BILLING, DEFAULTS, 0, 0);
+        Backlog backlog = new Backlog(BILLING, DEFAULTS, 0, 0, 0);
         String message = "x".repeat(characters);
 
         while (backlog.hasRoom() && backlog.readEnd() <= entries) {
-            backlog.add(new Entry("log", backlog.readEnd(), 0, 0, "order-1", message));
+            Entry entry = new Entry("log", backlog.readEnd(), 0, 0, "order-1", message);
+            backlog.add(entry, entry);
         }
 
         assertThat(backlog.readEnd()).isEqualTo(entries);
@@ -294,9 +420,10 @@ class ConsumerRulesTest {
         "consumer:*, consumer:billing, true"
     })
     void shouldSkipTheStreamsOfConsumersUnlessItAsksForThem(String streams, String stream, boolean isSkipped) {
-        Backlog backlog = new Backlog(new Assignment("billing", streams), DEFAULTS, 0, 0);
+        Backlog backlog = new Backlog(new Assignment("billing", streams), DEFAULTS, 0, 0, 0);
 
-        backlog.add(new Entry("log", 0, 0, 0, stream, "message"));
+        Entry entry = new Entry("log", 0, 0, 0, stream, "message");
+        backlog.add(entry, entry);
 
         assertThat(backlog.position()).isEqualTo(isSkipped ? 1 : 0);
     }
@@ -312,6 +439,7 @@ class ConsumerRulesTest {
         instance.handler = (self, attempt) -> {
             delivered.add(attempt);
             deliveredMs.add(time.nowMs());
+            self.isKilled = attempt.message().equals("fatal");
             if (!attempt.message().equals("hangs")) {
                 self.finish(attempt, handlerMs, !attempt.message().startsWith("bad"));
             }

@@ -2,11 +2,16 @@ package io.replicatedlog.client.consumer;
 
 import static io.replicatedlog.client.consumer.ConsumerInvariants.BILLS;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.IDLE;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.NO_FALSE_LOSS;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.PROGRESS;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.PROMPT;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.check;
+import static io.replicatedlog.client.consumer.SimulatedLog.BILLING;
 
 import io.replicatedlog.client.consumer.Surroundings.Failure;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.Random;
 
 /** Three instances of one consumer under faults that a seed decides. Afterwards the consumer must catch up, and rest. */
@@ -17,6 +22,9 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
 
     /** Time for the longest wait before an attempt, and for the entries behind it. */
     private static final long RECOVERY_MS = 120_000;
+
+    /** Less than the shortest lease. */
+    private static final long PROMPT_MS = 1_000;
 
     private final Random random;
     private final Timeline time = new Timeline();
@@ -31,8 +39,13 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
     /** One of so many messages is late or lost. */
     private final int rarity;
 
+    /** The message of an entry that ends the process. */
+    private static final String FATAL = "fatal";
+
+    private int fatalEntries;
     private boolean hasFaults = true;
     private int started;
+    private String lastDelivered;
 
     private ConsumerSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L); // close seeds start with similar numbers
@@ -57,17 +70,66 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
             causeFault(random.nextInt(instances.length));
         }
         hasFaults = false;
+        time.pass(4 * LEASE_MS);
+        repeatUnfinishedChange();
         time.pass(3 * LEASE_MS);
+        time.pass(RECOVERY_MS);
+        checkRetry();
         log.append("order-1", "the last one");
         time.pass(RECOVERY_MS);
-        invariants.checkCaughtUp();
+        invariants.checkCaughtUp(PROGRESS);
         for (SimulatedInstance instance : instances) {
             check(PROGRESS, instance.rules.failure().isEmpty(), instance.rules.failure()::toString);
         }
+        checkIdle();
+        checkTrimOfQuietConsumer();
+        checkTakeOversAfterTheLease();
+    }
+
+    /** A standby would do the retry too, but only after a lease. */
+    private void checkRetry() {
+        Optional<String> owner = log.position().map(StoredPosition::owner);
+        log.retry();
+        time.pass(3 * LEASE_MS);
+        check(
+                ConsumerInvariants.RETRY,
+                fatalEntries > 0
+                        || owner.isEmpty()
+                        || owner.equals(log.position().map(StoredPosition::owner)),
+                log.position()::toString);
+    }
+
+    private void checkIdle() {
         int end = log.end();
         log.append("other", "not for this consumer");
-        time.pass(RECOVERY_MS);
-        check(IDLE, log.end() == end + 1, () -> log.entries.subList(end, log.end()) + " were appended");
+        time.pass(ConsumerRules.REFRESH_MS);
+        check(IDLE, log.end() == end + 2, () -> log.entries.subList(end, log.end()) + " were appended");
+    }
+
+    private void checkTrimOfQuietConsumer() {
+        log.dismiss();
+        log.append("other", "not for this consumer");
+        time.pass(LEASE_MS);
+        log.trimAndKeep(log.end());
+        time.pass(LEASE_MS);
+        StoredPosition position = log.position().orElseThrow();
+        check(NO_FALSE_LOSS, position.next() >= log.start && position.setbacks().lostBelow() == 0, position::toString);
+    }
+
+    /** First a standby follows an idle owner. Then a new instance follows an owner that had work. */
+    private void checkTakeOversAfterTheLease() {
+        time.pass(2 * LEASE_MS);
+        Arrays.stream(instances).forEach(instance -> instance.isKilled = instance.rules.isOwner());
+        log.append("order-1", "for a standby");
+        time.pass(PROMPT_MS);
+        check(PROMPT, "for a standby".equals(lastDelivered), () -> "a standby waits");
+
+        Arrays.stream(instances).forEach(instance -> instance.isKilled = true);
+        log.append("order-1", "for a new instance");
+        time.pass(4 * LEASE_MS);
+        start(0);
+        time.pass(PROMPT_MS + 1_200); // a new instance reads no entries at first
+        check(PROMPT, "for a new instance".equals(lastDelivered), () -> "a new instance waits");
     }
 
     private void start(int slot) {
@@ -84,31 +146,87 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
     }
 
     private void handle(SimulatedInstance instance, Attempt attempt) {
+        lastDelivered = attempt.message();
+        int slot = Arrays.asList(instances).indexOf(instance);
+        if (FATAL.equals(attempt.message())) {
+            instance.isKilled = true;
+            if (slot >= 0) {
+                start(slot);
+            }
+            return;
+        }
+        if (slot >= 0 && isRare() && isRare() && random.nextInt(4) == 0) { // the stop makes the handler fail
+            instance.stop();
+            start(slot);
+            instance.finish(attempt, 1, false);
+            return;
+        }
+        if (!isAsync && isRare() && isRare()) {
+            hang(instance, attempt);
+            return;
+        }
         if (hasOutput) {
             attempt.append(BILLS, isRare() && isRare() ? SimulatedLog.REFUSED : Long.toString(attempt.offset()));
         }
         instance.finish(attempt, delayMs(), !isRare());
     }
 
+    /** The operator rewinds until the instance has left its handler, which may ignore an interrupt. */
+    private void hang(SimulatedInstance instance, Attempt attempt) {
+        boolean isInterruptible = random.nextBoolean();
+        instance.onInterrupt = () -> {
+            if (isInterruptible && instance.rules.handling() == attempt) {
+                instance.finish(attempt, 1, false);
+            }
+        };
+        rewindWhileHanging(instance, attempt);
+    }
+
+    private void rewindWhileHanging(SimulatedInstance instance, Attempt attempt) {
+        time.after(4 * LEASE_MS, () -> {
+            if (instance.rules.handling() == attempt && !instance.isKilled && !instance.rules.isEnded()) {
+                log.rewind(log.end());
+                rewindWhileHanging(instance, attempt);
+            }
+        });
+    }
+
+    /** The operator knows that a command has failed, also after a trim has removed its hold. */
+    private void repeatUnfinishedChange() {
+        if (log.entries.stream()
+                .filter(entry -> entry.stream().equals(BILLING.positionStream()))
+                .reduce((earlier, later) -> later)
+                .flatMap(StoredPosition::heldFrom)
+                .isPresent()) {
+            log.rewind(recentOffset());
+        }
+    }
+
+    private String nextMessage() {
+        boolean isFatal = attempts < Integer.MAX_VALUE && fatalEntries < 2 && random.nextInt(100) == 0;
+        fatalEntries += isFatal ? 1 : 0;
+        return isFatal ? FATAL : "message";
+    }
+
     /** Appends in bursts, with pauses in which the owner is idle. */
     private void produce() {
         if (hasFaults) {
             for (int i = random.nextInt(4); i >= 0; i--) {
-                log.append(random.nextInt(4) == 0 ? "other" : "order-" + random.nextInt(3), "message");
+                log.append(random.nextInt(4) == 0 ? "other" : "order-" + random.nextInt(3), nextMessage());
             }
             time.after(random.nextInt(random.nextInt(8) == 0 ? 3 * LEASE_MS : 600), this::produce);
         }
     }
 
     private void causeFault(int slot) {
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(20)) {
             case 0, 1, 2, 3, 4 -> instances[slot].pausedUntilMs = time.nowMs() + random.nextInt(3 * LEASE_MS);
             case 5, 6 -> {
                 instances[slot].isKilled = true;
                 start(slot);
             }
             case 7, 8 -> {
-                instances[slot].after(0, instances[slot].rules::stop);
+                instances[slot].stop();
                 start(slot);
             }
             case 9 -> {
@@ -117,6 +235,14 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
             }
             case 10, 11 -> log.start = recentOffset();
             case 12 -> log.rewind(recentOffset());
+            case 13 -> log.trimAndKeep(recentOffset());
+            case 14, 15 -> log.retry();
+            case 16 -> log.dismiss();
+            case 17 -> log.goAway(random.nextInt(4 * LEASE_MS));
+            case 18 -> {
+                log.append(BILLING.positionStream(), StoredPosition.hold(log.start));
+                time.after(delayMs(), random.nextBoolean() ? log::retry : this::repeatUnfinishedChange);
+            }
             default -> log.restore(recentOffset());
         }
     }

@@ -1,12 +1,17 @@
 package io.replicatedlog.client.consumer;
 
+import static io.replicatedlog.client.consumer.ConsumerInvariants.BLAME;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.IDLE;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.NO_FALSE_LOSS;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.NO_GAP;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.ONE_ACTIVE;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.ONE_WRITER;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.ORDER;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.OUTAGE;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.OUTPUT_ONCE;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.PROGRESS;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.PROMPT;
+import static io.replicatedlog.client.consumer.ConsumerInvariants.VISIBLE;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -63,8 +68,8 @@ class ConsumerSimulationTest {
                         "repeat a failed entry after the later ones",
                         ORDER,
                         Backlog.class,
-                        "waiting.addFirst(new Attempt(",
-                        "waiting.addLast(new Attempt("),
+                        "waiting.addFirst(last.again(",
+                        "waiting.addLast(last.again("),
                 new Mutant(
                         "store a position after a failed condition, without reading again",
                         ONE_WRITER,
@@ -75,8 +80,8 @@ class ConsumerSimulationTest {
                         "take over after the own lease, not the owner's",
                         ONE_WRITER,
                         ConsumerRules.class,
-                        "unreadSinceMs + stored.leaseMs()",
-                        "unreadSinceMs + options.leaseMs()"),
+                        "stored.leaseMs() / LEASE_PARTS",
+                        "options.leaseMs() / LEASE_PARTS"),
                 new Mutant(
                         "count the lease from the answer",
                         ONE_ACTIVE,
@@ -87,8 +92,8 @@ class ConsumerSimulationTest {
                         "keep output that is stored",
                         OUTPUT_ONCE,
                         ConsumerRules.class,
-                        "backlog.saved(stored.next());",
-                        "backlog.saved(stored.next() - 1);"),
+                        "backlog.saved(storedPlace());",
+                        "backlog.saved(storedPlace() - 1);"),
                 new Mutant(
                         "never read again after a broken subscription",
                         PROGRESS,
@@ -96,10 +101,88 @@ class ConsumerSimulationTest {
                         "readAgain(failure, RECONNECT_MS);",
                         ""),
                 new Mutant(
+                        "count a failure during a stop",
+                        NO_GAP,
+                        ConsumerRules.class,
+                        "if (isStopping() || isPlatformStopping)",
+                        "if (isPlatformStopping)"),
+                new Mutant(
+                        "keep a loss out of the position",
+                        VISIBLE,
+                        ConsumerRules.class,
+                        "lostBelow = Math.max(lostBelow, below);",
+                        ""),
+                new Mutant(
+                        "keep failed entries out of the position",
+                        VISIBLE,
+                        ConsumerRules.class,
+                        " + batch.failed(),",
+                        ","),
+                new Mutant(
+                        "end a retry with its first position",
+                        VISIBLE,
+                        ConsumerRules.class,
+                        "backlog.isRetry() ? batch.next() : before.retried()",
+                        "backlog.isRetry() ? backlog.retryUntil() : before.retried()"),
+                new Mutant(
+                        "ignore the request for a retry",
+                        ConsumerInvariants.RETRY,
+                        ConsumerRules.class,
+                        "retryUntil() > 0 && !backlog.isRetry();",
+                        "retryUntil() < 0;"),
+                new Mutant(
+                        "wait for a hanging handler after a rewind",
+                        PROGRESS,
+                        ConsumerRules.class,
+                        "Math.min(overruledMs, world.nowMs());",
+                        "NEVER;"),
+                new Mutant(
+                        "count no take-over as an attempt",
+                        PROGRESS,
+                        ConsumerRules.class,
+                        "mayHaveEndedOwner && options",
+                        "!mayHaveEndedOwner && wasOwner && options"),
+                new Mutant(
+                        "blame the first entry for the end of any owner",
+                        BLAME,
+                        Backlog.class,
+                        "attempts < options.attempts() ?",
+                        "Math.max(1, attempts) < options.attempts() ?"),
+                new Mutant(
+                        "count time without a log against the lease",
+                        OUTAGE,
+                        ConsumerRules.class,
+                        "silentParts += endsPart ? 1 : 0;",
+                        "silentParts += endsPart ? (int) (1 + (world.nowMs() - sent.startedMs()) * LEASE_PARTS / stored.leaseMs()) : 0;"),
+                new Mutant(
+                        "wait a whole lease for an idle owner",
+                        PROMPT,
+                        ConsumerRules.class,
+                        "isFoundStale || wasIdle();",
+                        "isFoundStale;"),
+                new Mutant(
+                        "wait a whole lease after the start",
+                        PROMPT,
+                        ConsumerRules.class,
+                        "isFoundStale || wasIdle();",
+                        "wasIdle();"),
+                new Mutant(
+                        "store no position while idle",
+                        IDLE,
+                        ConsumerRules.class,
+                        "isDue(storedSeenMs + REFRESH_MS)",
+                        "storedSeenMs == LONG_AGO"),
+                new Mutant(
+                        "leave a kept position behind the trim",
+                        NO_FALSE_LOSS,
+                        ConsumerRules.class,
+                        "backlog.position() >= expected.offset()",
+                        "false"),
+                new Mutant(
                         "renew without work",
                         IDLE,
                         ConsumerRules.class,
-                        "hasWork && isDue(leaseStartMs",
+                        "backlog.hasUnacknowledged() && isDue(leaseStartMs",
                         "isDue(leaseStartMs"));
     }
 

@@ -48,12 +48,14 @@ final class SimulatedInstance implements Surroundings {
     Network network = Network.SOUND;
     boolean isAsync;
     boolean isKilled;
+    boolean isStopping;
+    Runnable onInterrupt = () -> {};
+    final long startMs;
     long pausedUntilMs;
 
     private final Timeline time;
     private final SimulatedLog log;
     private final ConsumerInvariants invariants;
-    private final long startMs;
     private long wakeMs = ConsumerRules.NEVER;
 
     SimulatedInstance(
@@ -98,8 +100,28 @@ final class SimulatedInstance implements Surroundings {
             invariants.delivered(this, attempt);
             handler.accept(this, attempt);
             if (isAsync) {
-                rules.returned();
+                rules.returned(attempt);
             }
+        }
+    }
+
+    void stop() {
+        after(0, () -> {
+            isStopping = true;
+            rules.stop();
+        });
+    }
+
+    /** Runs a request at the log, once that is there. */
+    private void atLog(Runnable request) {
+        time.after(network.delayMs(), () -> whenThere(request));
+    }
+
+    private void whenThere(Runnable request) {
+        if (log.awayMs() > 0) {
+            time.after(log.awayMs() + network.delayMs(), () -> whenThere(request));
+        } else {
+            request.run();
         }
     }
 
@@ -109,13 +131,13 @@ final class SimulatedInstance implements Surroundings {
             if (isSuccess) {
                 rules.acknowledge(attempt);
             } else {
-                rules.fail(attempt, "no luck", null);
+                rules.fail(attempt, "no luck", null, false);
             }
         };
         after(durationMs, () -> {
             invariants.finished(this, attempt, isSuccess);
             if (!isAsync) {
-                rules.returned();
+                rules.returned(attempt);
             }
             answer(0, settle);
         });
@@ -142,8 +164,18 @@ final class SimulatedInstance implements Surroundings {
     }
 
     @Override
+    public long wallClockMs() {
+        return time.nowMs();
+    }
+
+    @Override
+    public void interruptHandler() {
+        onInterrupt.run();
+    }
+
+    @Override
     public void readPosition(Consumer<FeedPage> answer, Consumer<Failure> failure) {
-        time.after(network.delayMs(), () -> {
+        atLog(() -> {
             FeedPage page = log.readLast();
             if (network.fails()) {
                 fail(failure, Failure.Kind.UNKNOWN);
@@ -169,7 +201,7 @@ final class SimulatedInstance implements Surroundings {
                 return;
             }
         }
-        time.after(network.delayMs(), () -> {
+        atLog(() -> {
             Optional<Failure.Kind> refusal = log.check(output, expected);
             if (refusal.isEmpty()) {
                 invariants.storing(this, output, position);
@@ -230,13 +262,20 @@ final class SimulatedInstance implements Surroundings {
                 boolean isReported = next > 0; // from 0, a node is silent about a stream that it has forgotten
                 next = log.start;
                 if (isReported) {
-                    reader.accept(new FeedEvent.Trimmed(new Bookmark(logId, next)));
+                    reader.accept(new FeedEvent.Trimmed(new Bookmark(logId, next)), null, false);
                 }
             }
             while (next < end && reader.hasRoom()) {
                 FeedEvent.Entry entry = log.entries.get(next++);
-                FeedEvent event = entry.stream().startsWith(prefix) ? entry : new FeedEvent.Progress(entry.bookmark());
-                answer(0, () -> reader.accept(event));
+                boolean isOurs = entry.stream().startsWith(prefix);
+                FeedEvent event = isOurs ? entry : new FeedEvent.Progress(entry.bookmark());
+                FeedEvent.Entry toHandle = !isOurs
+                        ? null
+                        : prefix.equals(BILLING.failedStream())
+                                ? log.entries.get((int)
+                                        FailedRecord.parse(entry).orElseThrow().offset())
+                                : entry;
+                answer(0, () -> reader.accept(event, toHandle, false));
             }
             isDue = false;
             if (next < log.end() && log.followers.contains(this)) {

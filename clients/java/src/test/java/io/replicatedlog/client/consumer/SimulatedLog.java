@@ -34,6 +34,9 @@ final class SimulatedLog {
     /** The last time at which a position followed no other one, so that an earlier owner was not fenced. */
     long unfencedMs;
 
+    /** The periods in which the log answers no request, as pairs of times. */
+    final List<long[]> outages = new ArrayList<>();
+
     private final Timeline time;
 
     SimulatedLog(Timeline time) {
@@ -45,7 +48,7 @@ final class SimulatedLog {
     }
 
     long append(String stream, String message) {
-        if (stream.equals(BILLING.positionStream()) && lastPosition().isEmpty()) {
+        if (stream.equals(BILLING.positionStream()) && position().isEmpty()) {
             unfencedMs = time.nowMs();
         }
         entries.add(new Entry(id, end(), 0, time.nowMs(), stream, message));
@@ -65,6 +68,37 @@ final class SimulatedLog {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the newest position before any holds, unless it is trimmed or invalid. */
+    Optional<StoredPosition> position() {
+        for (int offset = end() - 1; offset >= start; offset--) {
+            Entry entry = entries.get(offset);
+            if (entry.stream().equals(BILLING.positionStream())
+                    && StoredPosition.heldFrom(entry).isEmpty()) {
+                return StoredPosition.parse(offset, entry.message());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the time until the log answers again. */
+    long awayMs() {
+        return outages.isEmpty() ? 0 : Math.max(0, outages.get(outages.size() - 1)[1] - time.nowMs());
+    }
+
+    void goAway(long durationMs) {
+        if (awayMs() == 0) {
+            outages.add(new long[] {time.nowMs(), time.nowMs() + durationMs});
+        }
+    }
+
+    /** Returns the offsets of the kept records in {@code failed:NAME} from an offset on. */
+    List<Long> records(long from) {
+        return of(BILLING.failedStream())
+                .map(Entry::offset)
+                .filter(offset -> offset >= Math.max(from, start))
+                .toList();
     }
 
     static StoredPosition parse(Entry entry) {
@@ -90,10 +124,37 @@ final class SimulatedLog {
     }
 
     void rewind(long offset) {
-        append(
-                BILLING.positionStream(),
-                Consumers.rewound(BILLING.name(), readLast(), Optional.of(BILLING.streams()), offset)
-                        .toJson());
+        store(Consumers.rewound(BILLING.name(), readLast(), position(), Optional.of(BILLING.streams()), offset));
+    }
+
+    void retry() {
+        position().ifPresent(stored -> {
+            List<Long> records = records(stored.setbacks().retried());
+            store(Consumers.retrying(
+                    stored,
+                    records.isEmpty()
+                            ? Consumers.Records.NONE
+                            : new Consumers.Records(
+                                    records.size(), records.get(0), records.get(records.size() - 1) + 1),
+                    start));
+        });
+    }
+
+    void dismiss() {
+        position().ifPresent(stored -> store(Consumers.dismissed(stored, readLast())));
+    }
+
+    /** Trims, and appends a trimmed position again, as the primary does. */
+    void trimAndKeep(int before) {
+        Optional<StoredPosition> known = position();
+        start = before;
+        if (lastPosition().isEmpty()) {
+            known.ifPresent(stored -> store(stored.with(stored.setbacks())));
+        }
+    }
+
+    void store(StoredPosition position) {
+        append(BILLING.positionStream(), position.toJson());
     }
 
     /** Makes a new log of the entries below an offset. */

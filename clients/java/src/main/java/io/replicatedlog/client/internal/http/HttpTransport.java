@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -18,32 +19,54 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 
 /** Sends requests over HTTP. Thread-safe. */
 public final class HttpTransport implements Transport {
 
+    /** Has the name that applications know. */
+    private static final Logger LOG = Logger.getLogger("io.replicatedlog.client.LogClient");
+
     private static final String EVENTS = "text/event-stream";
     private static final String LOG_ID = "Log-Id";
 
-    private final ClosableHttpClient client;
+    private final Supplier<ClosableHttpClient> clients;
     private final List<String> nodes;
     private final Supplier<String> token;
     private volatile boolean isClosed;
+
+    /** Replaced under the monitor. */
+    private volatile ClosableHttpClient client;
 
     /**
      * @param nodes the URLs of the nodes, without a slash at the end
      * @param token supplies the bearer token for each request; {@code null} for no token
      */
-    public HttpTransport(ClosableHttpClient client, List<String> nodes, Supplier<String> token) {
-        this.client = client;
+    public HttpTransport(Supplier<ClosableHttpClient> clients, List<String> nodes, Supplier<String> token) {
+        this.clients = clients;
+        this.client = clients.get();
         this.nodes = nodes;
         this.token = token;
     }
 
     /** Ends all connections. Later requests fail. */
-    public void close() {
+    public synchronized void close() {
         isClosed = true;
         client.close();
+    }
+
+    private HttpClient http() {
+        if (client.isDead()) {
+            replaceDead();
+        }
+        return client.http();
+    }
+
+    private synchronized void replaceDead() {
+        if (client.isDead() && !isClosed) {
+            client = clients.get();
+            LOG.warning("The thread of the HTTP client has ended, probably for lack of memory; started a new one");
+        }
     }
 
     @Override
@@ -184,7 +207,7 @@ public final class HttpTransport implements Transport {
             }
             CompletableFuture<?> http;
             try {
-                http = client.http().sendAsync(httpRequest, body);
+                http = http().sendAsync(httpRequest, body);
             } catch (RuntimeException | Error e) { // the system may have no free thread
                 completeExceptionally(e);
                 return;

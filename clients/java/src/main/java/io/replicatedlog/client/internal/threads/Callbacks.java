@@ -142,12 +142,20 @@ public final class Callbacks implements Executor {
         try {
             task.run();
         } catch (Throwable e) {
-            LOG.log(WARNING, "A callback of the application failed", e);
+            logFailure(e);
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();
         } else {
             Thread.interrupted();
+        }
+    }
+
+    private static void logFailure(Throwable failure) {
+        try {
+            LOG.log(WARNING, "A callback of the application failed", failure);
+        } catch (OutOfMemoryError e) {
+            // The next callbacks matter more than this line.
         }
     }
 }

@@ -1,28 +1,34 @@
 package io.replicatedlog.client.internal.threads;
 
-import static java.util.logging.Level.SEVERE;
-
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.logging.Logger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * Runs steps one after another, on the threads of the callers. If a step is running, its thread also runs the new step,
- * and the caller does not wait. Steps must not throw; after an exception the next step runs normally. Thread-safe.
+ * and the caller does not wait. Thread-safe.
  */
 public final class Serial implements Executor {
 
-    /** Has the name that applications know. */
-    private static final Logger LOG = Logger.getLogger("io.replicatedlog.client.Serial");
+    private static final long PAUSE_NANOS = 10_000_000;
 
     private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
     private final AtomicInteger pending = new AtomicInteger();
+    private final Consumer<Throwable> failed;
+
+    /** @param failed runs as a step after one that has thrown; again and again while it lacks memory itself */
+    public Serial(Consumer<Throwable> failed) {
+        this.failed = failed;
+    }
 
     @Override
     public void execute(Runnable step) {
-        steps.add(step);
+        while (!add(step)) {
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
         if (pending.getAndIncrement() == 0) {
             run();
         }
@@ -33,8 +39,27 @@ public final class Serial implements Executor {
             try {
                 steps.remove().run();
             } catch (Throwable e) {
-                LOG.log(SEVERE, "An internal step of the client failed", e);
+                while (!report(e)) {
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                }
             }
         } while (pending.decrementAndGet() > 0);
+    }
+
+    private boolean add(Runnable step) {
+        try {
+            return steps.add(step);
+        } catch (OutOfMemoryError e) {
+            return false;
+        }
+    }
+
+    private boolean report(Throwable failure) {
+        try {
+            failed.accept(failure);
+            return true;
+        } catch (OutOfMemoryError e) {
+            return false;
+        }
     }
 }
