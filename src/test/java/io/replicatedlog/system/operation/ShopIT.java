@@ -59,6 +59,7 @@ class ShopIT {
     private static final int LOG_PORT = 18_940;
     private static final int SHOP_PORT = 18_950;
     private static final String SHOP = "examples/shop/shop";
+    private static final String SIGNATURES = "io/replicatedlog/connector/signatures/";
     private static final String PROGRAM =
             "REPLICATEDLOG_TOKEN=$TOKEN '" + Path.of(System.getProperty("java.home"), "bin", "java")
                     + "' -XX:TieredStopAtLevel=1 -jar target/replicated-log.jar";
@@ -268,8 +269,64 @@ class ShopIT {
         assertThat(console("billing1") + console("billing2")).doesNotContain("stops and releases");
     }
 
+    /** Entry 2 of 3 throws. Afterwards the server stops, first beside a working log and then without one. */
+    @Test
+    @Order(8)
+    void shouldLoseNoEntryWithAnySignatureOrAtAStop(@TempDir Path folder) throws Exception {
+        String source = Files.readString(Path.of("clients/connector/src/test/java/" + SIGNATURES + "Signatures.java"));
+        List<String> channels = Pattern.compile("@Incoming\\(\"(\\w+)")
+                .matcher(source)
+                .results()
+                .map(found -> found.group(1))
+                .toList();
+        StringBuilder settings = new StringBuilder("mp.messaging.outgoing.burst.connector=replicated-log\n");
+        for (String channel :
+                Stream.concat(channels.stream(), Stream.of("slow", "trigger")).toList()) {
+            String incoming = "mp.messaging.incoming." + channel;
+            settings.append(incoming + ".connector=replicated-log\n" + incoming + ".consumer=" + channel + "\n");
+            settings.append(incoming + (channels.contains(channel) ? ".stream=signatures\n" : ".attempts=1\n"));
+            if (source.contains(channel + "Out")) {
+                settings.append("mp.messaging.outgoing." + channel + "Out.connector=replicated-log\n");
+            }
+        }
+        append("signatures", "first");
+        long thrown = append("signatures", "error");
+        append("signatures", "last");
+        log.stream("slow")
+                .appendAll(Collections.nCopies(600, "work"), new AppendOptions())
+                .toCompletableFuture()
+                .join();
+        deploy(SIGNATURES, settings.toString(), ADMIN);
+
+        run(SHOP + " up");
+        for (String channel : channels) {
+            soon().alias(channel)
+                    .until(() -> Pattern.compile("Consumer " + channel + "(: attempt 2| stops)")
+                            .matcher(console("orders"))
+                            .find());
+        }
+        run(SHOP + " down");
+
+        assertThat(channels)
+                .hasSize(23)
+                .filteredOn(channel -> consumer(channel).position() > thrown)
+                .isEmpty();
+        assertThat(messages("failed:slow")).isEmpty();
+        assertThat(consumer("slow").oldestUnread()).isPresent();
+
+        append("trigger", folder.resolve("marker").toString());
+        run(SHOP + " up");
+        soon().until(() -> console("orders").contains("Waiting to send"));
+        run("./cluster down");
+        Files.createFile(folder.resolve("marker"));
+        soon().until(() -> console("orders").contains("Sent all messages"));
+        run(SHOP + " down");
+
+        assertThat(console("orders"))
+                .contains("All messages have an answer", "Channel burst stops; 640 messages got a nack");
+    }
+
     private static Path deployChannels() throws IOException {
-        String classes = "io/replicatedlog/connector/application/";
         String token = TOKENS.named(
                 "channels",
                 "log-consumer:echo",
@@ -279,14 +336,19 @@ class ShopIT {
                 "log-writer:starts",
                 "log-writer:echoes",
                 "log-writer:notes");
+        return deploy(
+                "io/replicatedlog/connector/application/",
+                Files.readString(Path.of("clients/connector/src/test/resources/channels.properties")),
+                token);
+    }
+
+    private static Path deploy(String classes, String settings, String token) throws IOException {
         WebArchive application = ShrinkWrap.create(WebArchive.class)
                 .addAsLibrary(new File("clients/java/target/replicated-log-client.jar"))
                 .addAsLibrary(new File("clients/connector/target/replicated-log-connector.jar"))
                 .addAsResource(new File("clients/connector/target/test-classes/" + classes), classes)
                 .addAsResource(
-                        new StringAsset(
-                                Files.readString(Path.of("clients/connector/src/test/resources/channels.properties"))
-                                        + "\nconfig_ordinal=500\nreplicatedlog.client.token=" + token),
+                        new StringAsset(settings + "\nconfig_ordinal=500\nreplicatedlog.client.token=" + token),
                         "META-INF/microprofile-config.properties");
         Path war = FILES.resolve("channels.war");
         application.as(ZipExporter.class).exportTo(war.toFile(), true);

@@ -34,6 +34,8 @@ final class IncomingChannel implements Subscription {
 
     private final AtomicBoolean isEnded = new AtomicBoolean();
 
+    private volatile boolean isCancelled;
+
     /** {@code null} before the start. */
     private LogConsumer consumer;
 
@@ -70,6 +72,10 @@ final class IncomingChannel implements Subscription {
                 cancel();
                 throw e;
             }
+        }
+        // For some signatures the runtime acknowledges before it calls the method, and cancels if the method throws.
+        if (isCancelled) {
+            throw new IllegalStateException("The subscription was cancelled during the delivery");
         }
         return message.outcome();
     }
@@ -113,13 +119,15 @@ final class IncomingChannel implements Subscription {
     /** The runtime cancels, without a reason, after an exception that it cannot turn into a {@code nack}. */
     @Override
     public void cancel() {
+        isCancelled = true;
         if (!isEnded.getAndSet(true)) {
             LOG.log(
                     SEVERE,
                     () -> "Consumer " + settings.consumer()
                             + " stops and releases its name: the subscription of channel "
-                            + settings.channel() + " was cancelled. A method that acknowledges messages itself must"
-                            + " call nack instead of throwing. Restart the application to continue");
+                            + settings.channel()
+                            + " was cancelled, probably after an exception. Only a method that takes one payload"
+                            + " may throw; others must call nack. Restart the application to continue");
             stop();
         }
     }

@@ -16,6 +16,8 @@ import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.json.bind.Jsonb;
 import jakarta.json.bind.JsonbBuilder;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +50,9 @@ import org.eclipse.microprofile.reactive.streams.operators.SubscriberBuilder;
 @Connector("replicated-log")
 public class LogConnector implements IncomingConnectorFactory, OutgoingConnectorFactory {
 
+    /** The time for which a stop waits for the log's answers to outgoing messages. */
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(10);
+
     private final Set<String> consumers = ConcurrentHashMap.newKeySet();
     private final List<IncomingChannel> incoming = new CopyOnWriteArrayList<>();
     private final List<OutgoingChannel> outgoing = new CopyOnWriteArrayList<>();
@@ -60,6 +65,9 @@ public class LogConnector implements IncomingConnectorFactory, OutgoingConnector
 
     @Inject
     private ApplicationExecutor executor;
+
+    @Inject
+    private Emitters emitters;
 
     private Jsonb jsonb;
 
@@ -103,7 +111,9 @@ public class LogConnector implements IncomingConnectorFactory, OutgoingConnector
     }
 
     void stopOutgoing(@Observes(notifyObserver = IF_EXISTS) @Priority(LIBRARY_AFTER) Shutdown event) {
-        outgoing.forEach(OutgoingChannel::stop);
+        Instant end = Instant.now().plus(STOP_LIMIT);
+        outgoing.forEach(
+                channel -> channel.stop(emitters.feed(channel.channel()), Duration.between(Instant.now(), end)));
     }
 
     @PreDestroy

@@ -6,11 +6,15 @@ import static java.util.logging.Level.WARNING;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;
 import jakarta.json.bind.Jsonb;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.reactive.messaging.Message;
@@ -20,7 +24,7 @@ import org.reactivestreams.Subscription;
 /**
  * Appends the messages of an outgoing channel in their order, and acknowledges each one when the log has stored it.
  *
- * <p>Thread-safe without a lock: at most one message is requested at a time.
+ * <p>Thread-safe without a lock: until the stop, at most one message is requested at a time.
  */
 final class OutgoingChannel implements Subscriber<Message<?>> {
 
@@ -37,6 +41,10 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
 
     private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
     private final AtomicInteger underWay = new AtomicInteger();
+    private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger failedInStop = new AtomicInteger();
+
+    private volatile boolean isStopping;
 
     /** Sends no request. */
     OutgoingChannel(Attributes attributes, LogClient log, Jsonb jsonb, Executor executor) {
@@ -47,13 +55,38 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
         this.executor = executor;
     }
 
+    String channel() {
+        return channel;
+    }
+
     void start() {
         subscription.thenRunAsync(this::requestNext, executor);
     }
 
-    /** The client still answers the messages that are under way. */
-    void stop() {
+    /**
+     * Waits until each message has an answer. A message that the log has not stored by then gets a {@code nack}.
+     *
+     * @param hasEmitter true to take the messages from the buffer of an emitter, too. Any other source would make new ones
+     */
+    void stop(boolean hasEmitter, Duration limit) {
+        isStopping = true;
+        if (hasEmitter) {
+            subscription.thenAccept(source -> source.request(Long.MAX_VALUE));
+        }
         subscription.thenAccept(Subscription::cancel);
+        CompletableFuture.allOf(unanswered.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> null)
+                .completeOnTimeout(null, limit.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+        Throwable reason =
+                new IllegalStateException("The application has stopped; the log may or may not have the message");
+        unanswered.forEach(answer -> answer.completeExceptionally(reason));
+        if (failedInStop.get() > 0) {
+            LOG.log(
+                    WARNING,
+                    () -> "Channel " + channel + " stops; " + failedInStop
+                            + " messages got a nack, and may not be in the log");
+        }
     }
 
     @Override
@@ -76,8 +109,20 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
     @Override
     public void onNext(Message<?> message) {
         boolean hasRoom = underWay.incrementAndGet() < MAX_UNDER_WAY;
-        append(message.getPayload()).whenComplete((any, failure) -> answer(message, failure));
-        if (hasRoom) {
+        CompletableFuture<?> stored = new CompletableFuture<>();
+        unanswered.add(stored);
+        stored.whenComplete((any, failure) -> {
+            answer(message, failure);
+            unanswered.remove(stored);
+        });
+        append(message.getPayload()).whenComplete((any, failure) -> {
+            if (failure == null) {
+                stored.complete(null);
+            } else {
+                stored.completeExceptionally(failure);
+            }
+        });
+        if (hasRoom && !isStopping) {
             requestNext();
         }
     }
@@ -92,15 +137,18 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
     }
 
     private void answer(Message<?> message, Throwable failure) {
-        if (underWay.getAndDecrement() == MAX_UNDER_WAY) {
+        if (underWay.getAndDecrement() == MAX_UNDER_WAY && !isStopping) {
             executor.execute(this::requestNext);
         }
         if (failure == null) {
             message.ack();
         } else {
             Throwable reason = failure instanceof CompletionException ? failure.getCause() : failure;
-            // The nack of a plain payload does nothing.
-            LOG.log(WARNING, () -> "Channel " + channel + " failed to append a message: " + reason);
+            if (isStopping) {
+                failedInStop.incrementAndGet();
+            } else { // the nack of a plain payload does nothing
+                LOG.log(WARNING, () -> "Channel " + channel + " failed to append a message: " + reason);
+            }
             message.nack(reason);
         }
     }

@@ -32,6 +32,8 @@ public class IncomingChannelTest {
     private final List<Message<Object>> messages = new ArrayList<>();
     private final List<Object> ends = new ArrayList<>();
 
+    private IncomingChannel running;
+
     @AfterEach
     void restoreLogger() {
         lines.close();
@@ -146,6 +148,13 @@ public class IncomingChannelTest {
     }
 
     @Test
+    void shouldIgnoreAnAcknowledgementFromBeforeAFailure() {
+        running = started("");
+
+        assertThat(log.consumer.deliver("acknowledged, then cancelled")).isCompletedExceptionally();
+    }
+
+    @Test
     void shouldEndQuietlyWithTheApplication() {
         IncomingChannel channel = started("");
 
@@ -211,6 +220,10 @@ public class IncomingChannelTest {
         public void onNext(Message<Object> message) {
             if ("breaks the subscriber".equals(message.getPayload())) {
                 throw new IllegalStateException();
+            }
+            if ("acknowledged, then cancelled".equals(message.getPayload())) {
+                message.ack();
+                running.cancel();
             }
             messages.add(message);
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.Appended;
 import io.replicatedlog.connector.ScriptedLog.Append;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,8 @@ public class OutgoingChannelTest {
         runTasks();
         assertThat(source.demand).isOne();
 
-        channel.stop();
+        channel.stop(false, Duration.ZERO);
+        assertThat(source.demand).isOne();
         assertThat(source.isCancelled).isTrue();
     }
 
@@ -133,6 +135,19 @@ public class OutgoingChannelTest {
         runTasks();
 
         assertThat(source.demand).isOne();
+    }
+
+    @Test
+    void shouldAnswerEachMessageAtAStopAndLogTheirNumber() {
+        start("");
+        send("first");
+        send("second");
+
+        channel.stop(false, Duration.ZERO);
+        log.appends.get(0).answer().complete(STORED);
+
+        assertThat(answers).hasSize(2).hasOnlyElementsOfType(Throwable.class);
+        assertThat(lines.at(Level.WARNING)).singleElement().asString().contains("2 messages got a nack");
     }
 
     @Test
