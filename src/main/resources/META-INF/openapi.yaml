@@ -25,7 +25,7 @@ paths:
       description: >-
         Appends a message at the end of the log and answers once w nodes hold it; or several messages, at consecutive
         offsets, all of them or none. As application/x-ndjson each line is a message: a JSON string, or an object with
-        "message"; w and timeoutMs are in the query then. Every node takes appends: one that does not lead forwards them to
+        "message" or "data"; w and timeoutMs are in the query then. Every node takes appends: one that does not lead forwards them to
         the primary, or redirects with redirect=true (with curl: --location).
       parameters:
         - $ref: "#/components/parameters/w"
@@ -1253,19 +1253,22 @@ components:
 
     Append:
       type: object
-      description: One of message, messages and entries
+      description: One of message, data, messages and entries
       properties:
         message:
           type: string
           description: Any text; stored unchanged
           examples: [hello]
+        data:
+          description: Any JSON value; its text, without white space, is the message
+          examples: [{ total: 1250 }]
         messages:
           type: array
           items: { type: string }
           description: Several messages, for consecutive offsets, all of them or none
         stream:
           type: string
-          description: The stream that message or messages belong to
+          description: The stream that message, data or messages belong to
           examples: [order-17]
         entries:
           type: array
@@ -1275,6 +1278,7 @@ components:
             properties:
               stream: { type: string, examples: [order-17] }
               message: { type: string, examples: [paid] }
+              data: { description: Any JSON value in place of message }
               messages: { type: array, items: { type: string } }
         expect:
           type: object

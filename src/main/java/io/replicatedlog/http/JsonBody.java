@@ -2,6 +2,7 @@ package io.replicatedlog.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.replicatedlog.runtime.BodyHeap;
 import jakarta.json.Json;
 import jakarta.json.JsonException;
@@ -186,9 +187,54 @@ public final class JsonBody {
     /** Reads a message: text that can be encoded in UTF-8, in at most {@code maxBytes}. */
     public static String message(Event value, JsonParser parser, int maxBytes) {
         if (value != Event.VALUE_STRING) {
-            throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, "A message must be a JSON string");
+            throw new BadRequestProblem(
+                    ProblemType.INVALID_MESSAGE, "A message must be a JSON string; send any other value as \"data\"");
         }
-        String message = parser.getString();
+        return checked(parser.getString(), maxBytes);
+    }
+
+    /** Reads any value as a message: its JSON without white space, with the numbers as they were sent. */
+    public static String data(Event first, JsonParser parser, int maxBytes) {
+        StringBuilder json = new StringBuilder();
+        int depth = 0;
+        boolean followsValue = false;
+        for (Event event = first; ; event = parser.next()) {
+            boolean isEnd = event == Event.END_OBJECT || event == Event.END_ARRAY;
+            boolean isStart = event == Event.START_OBJECT || event == Event.START_ARRAY;
+            write(event, parser, followsValue && !isEnd ? json.append(',') : json);
+            followsValue = !isStart && event != Event.KEY_NAME;
+            depth += isStart ? 1 : isEnd ? -1 : 0;
+            if (depth == 0 || json.length() > maxBytes) {
+                return checked(json.toString(), maxBytes);
+            }
+            if (depth > JsonText.MAX_DEPTH) {
+                throw new BadRequestProblem(
+                        ProblemType.INVALID_MESSAGE,
+                        "\"data\" is nested deeper than " + JsonText.MAX_DEPTH + " levels");
+            }
+        }
+    }
+
+    private static void write(Event event, JsonParser parser, StringBuilder json) {
+        if (event == Event.KEY_NAME || event == Event.VALUE_STRING) {
+            JsonStringEncoder.getInstance().quoteAsString(parser.getString(), json.append('"'));
+        }
+        json.append(
+                switch (event) {
+                    case START_OBJECT -> "{";
+                    case END_OBJECT -> "}";
+                    case START_ARRAY -> "[";
+                    case END_ARRAY -> "]";
+                    case KEY_NAME -> "\":";
+                    case VALUE_STRING -> "\"";
+                    case VALUE_NUMBER -> parser.getString();
+                    case VALUE_TRUE -> "true";
+                    case VALUE_FALSE -> "false";
+                    case VALUE_NULL -> "null";
+                });
+    }
+
+    private static String checked(String message, int maxBytes) {
         if (hasUnpairedSurrogate(message)) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_MESSAGE, "A message contains an unpaired surrogate, which is not a character");

@@ -24,11 +24,11 @@ import java.util.function.UnaryOperator;
 @Consumes(MediaType.APPLICATION_JSON)
 final class JsonFormat implements BodyFormat {
 
-    /** An object has one of these members, or "message". */
+    /** An object has one of these members, or a single message. */
     private static final Set<String> LISTS = Set.of("messages", "entries");
 
     private static final String MEMBERS =
-            "the body has \"message\", \"messages\" or \"entries\", and optionally \"stream\", \"expect\", \"w\" and \"timeoutMs\"";
+            "the body has \"message\", \"data\", \"messages\" or \"entries\", and optionally \"stream\", \"expect\", \"w\" and \"timeoutMs\"";
     private static final String NOT_ENTRIES =
             "\"entries\" must be an array of objects such as {\"stream\":\"order-17\",\"message\":\"paid\"}";
     private static final String NOT_EXPECTED =
@@ -67,7 +67,7 @@ final class JsonFormat implements BodyFormat {
             if (first == Event.END_ARRAY) {
                 return; // generated clients send an empty list for each one that is not set
             }
-            if (LISTS.contains(name) || "message".equals(name)) {
+            if (LISTS.contains(name)) {
                 forms.add(name);
                 request.clearMessages(); // a second form is refused as such, not as too many messages
             }
@@ -84,23 +84,24 @@ final class JsonFormat implements BodyFormat {
                 }
             }
         });
-        if (forms.size() != 1) {
+        String single = fields.message(!forms.isEmpty());
+        if (forms.size() != (single == null ? 1 : 0)) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_MESSAGE,
                     forms.isEmpty()
                             ? "The body has no message; send {\"message\":\"hello\"}"
-                            : "The body has more than one of \"message\", \"messages\" and \"entries\"; send one of them");
+                            : "The body has more than one of \"message\", \"data\", \"messages\" and \"entries\"; send one of them");
         }
         if (forms.contains("entries") && !fields.stream().isEmpty()) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_STREAM,
                     "Each of the \"entries\" names its own \"stream\"; remove the one beside them");
         }
-        if (fields.message() != null) {
-            request.add(JsonBody.utf8(fields.message()));
+        if (single != null) {
+            request.add(JsonBody.utf8(single));
         }
         request.nameFrom(0, fields.stream());
-        return request.build(fields.message() == null);
+        return request.build(single == null);
     }
 
     /** A number in quotes is invalid, like any other value but a number or a name. */
@@ -135,19 +136,21 @@ final class JsonFormat implements BodyFormat {
             }
             int first = request.size();
             MessageFields entry = new MessageFields(request.maxMessageBytes(), NOT_ENTRIES);
-            Set<String> names = JsonBody.readObject(parser, (name, member, rest) -> {
-                switch (name) {
-                    case "messages" -> readMessages(firstElement(name, member, rest), rest, request);
-                    case "message" -> {
-                        entry.read(name, member, rest);
-                        request.add(JsonBody.utf8(entry.message()));
-                    }
-                    default -> entry.read(name, member, rest);
+            JsonBody.readObject(parser, (name, member, rest) -> {
+                if ("messages".equals(name)) {
+                    readMessages(firstElement(name, member, rest), rest, request);
+                } else {
+                    entry.read(name, member, rest);
                 }
             });
-            if (request.size() == first || names.contains("message") && request.size() > first + 1) {
+            boolean hasList = request.size() > first;
+            String single = entry.message(hasList);
+            if (hasList == (single != null)) {
                 throw new BadRequestProblem(
                         ProblemType.INVALID_MESSAGE, "Each entry must have either \"message\" or \"messages\"");
+            }
+            if (single != null) {
+                request.add(JsonBody.utf8(single));
             }
             if (!entry.stream().isEmpty() && !streams.add(entry.stream())) {
                 throw new BadRequestProblem(

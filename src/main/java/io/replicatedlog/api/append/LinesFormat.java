@@ -22,7 +22,8 @@ import java.util.function.UnaryOperator;
 final class LinesFormat implements BodyFormat {
 
     private static final String NOT_A_LINE = "expected a JSON string, or an object such as {\"message\":\"hello\"}";
-    private static final String MEMBERS = "a line has one \"message\"; send \"w\" and \"timeoutMs\" in the query";
+    private static final String MEMBERS =
+            "a line has one \"message\" or \"data\"; send \"w\" and \"timeoutMs\" in the query";
 
     @Override
     public AppendRequest decode(byte[] body, UnaryOperator<String> query, NodeConfig config) {
@@ -71,10 +72,10 @@ final class LinesFormat implements BodyFormat {
                 fields.read("message", first, parser);
             }
         });
-        if (fields.message() == null) {
+        if (fields.message(false) == null) {
             throw new BadRequestProblem(ProblemType.INVALID_MESSAGE, "\"message\" is missing");
         }
-        request.add(JsonBody.utf8(fields.message()));
+        request.add(JsonBody.utf8(fields.message(false)));
         request.nameFrom(request.size() - 1, fields.stream());
     }
 

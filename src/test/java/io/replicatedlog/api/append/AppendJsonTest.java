@@ -3,8 +3,10 @@ package io.replicatedlog.api.append;
 import static io.replicatedlog.http.Requests.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.api.Forwarder.Answer;
+import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Requests;
 import io.replicatedlog.runtime.NodeConfig;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An append reaches the primary unchanged, and its result reaches the client unchanged. */
@@ -35,6 +38,30 @@ class AppendJsonTest {
         assertThat(decode(AppendJson.line(sent).orElseThrow()))
                 .usingRecursiveComparison()
                 .isEqualTo(sent);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"data": {"a": [1.50, 1e400, true, null], "b": {}}} | {"message":"{\\"a\\":[1.50,1e400,true,null],\\"b\\":{}}"}
+            {"data": "text\\n"}                                 | {"message":"\\"text\\\\n\\""}
+            {"data": null}                                      | {"message":"null"}
+            {"data": null, "message": "a"}                      | {"message":"a"}
+            {"entries": [{"stream": "s", "data": []}]}          | {"entries":[{"stream":"s","message":"[]"}]}
+            """)
+    void shouldTakeDataAsItsText(String withData, String withMessage) {
+        assertThat(decode(utf8(withData))).usingRecursiveComparison().isEqualTo(decode(utf8(withMessage)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'data':1,'message':'a'}",
+                "{'data':1,'messages':['a']}",
+                "{'entries':[{'data':1,'messages':['a']}]}"
+            })
+    void shouldRefuseDataBesideAnotherMessage(String body) {
+        assertThatThrownBy(() -> new JsonFormat().decode(utf8(body.replace('\'', '"')), name -> null, CONFIG))
+                .isInstanceOf(BadRequestProblem.class);
     }
 
     @Test
