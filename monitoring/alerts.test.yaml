@@ -79,6 +79,20 @@ tests:
         eval_time: 5m
         exp_samples: [{labels: '{consumer="billing"}', value: 1}]
 
+  - name: consumers have failed and lost entries, and one only seems to for a moment
+    interval: 15s
+    input_series:
+      - {series: 'replicatedlog_consumer_failed_entries{job="log", instance="n1", consumer="billing"}', values: 0 1x19}
+      - {series: 'replicatedlog_consumer_failed_entries{job="log", instance="n1", consumer="retried"}', values: 3x10 0x9}
+      - {series: 'replicatedlog_consumer_lost{job="log", instance="n1", consumer="mailer"}', values: 0 1x19}
+      - {series: 'replicatedlog_consumer_lost{job="log", instance="n1", consumer="quiet"}', values: 0x18 1 1}
+    promql_expr_test:
+      - expr: count by (alertname, consumer) (ALERTS{alertname=~"ReplicatedLogConsumer.*", alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="ReplicatedLogConsumerHasFailedEntries", consumer="billing"}', value: 1}
+          - {labels: '{alertname="ReplicatedLogConsumerLostEntries", consumer="mailer"}', value: 1}
+
   - name: the index of streams fails for good on one node, and briefly on another
     interval: 15s
     input_series:

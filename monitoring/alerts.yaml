@@ -89,6 +89,22 @@ groups:
           summary: "Consumer {{ $labels.consumer }} has not handled an entry that is {{ $value | humanizeDuration }} old"
           description: "Check that an instance runs, and its log lines: docs/consume.md#operate"
 
+      - alert: ReplicatedLogConsumerHasFailedEntries
+        expr: max by (namespace, job, consumer) (replicatedlog_consumer_failed_entries) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumer {{ $labels.consumer }} has set {{ $value }} entries aside"
+          description: "Fix the cause, then run replicated-log consumers retry {{ $labels.consumer }}: docs/consume.md#failed-entries"
+
+      - alert: ReplicatedLogConsumerLostEntries
+        expr: max by (namespace, job, consumer) (replicatedlog_consumer_lost) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A trim may have removed entries that consumer {{ $labels.consumer }} had not handled"
+          description: "Look for them in a backup, then run replicated-log consumers dismiss {{ $labels.consumer }}: docs/consume.md#lost-entries"
+
       - alert: ReplicatedLogConsumersUnmeasured
         expr: max by (namespace, job) (replicatedlog_consumers_unmeasured) == 1
         for: 15m

@@ -1,4 +1,4 @@
-// The consumers of the Java client, from the newest entries of their streams consumer:NAME.
+// The consumers, from the newest entries of their streams consumer:NAME.
 
 import { isForbidden, json, Refused } from './api.js';
 import { element, list, number, say } from './page.js';
@@ -12,6 +12,12 @@ const PERIOD_MS = 3000;
 
 /** The pages that one refresh examines for a consumer. The next refresh continues the search. */
 const MAX_PAGES = 3;
+
+/** The limit of names, with those of deleted consumers. */
+const MAX_NAMES = 1000;
+
+/** The records of failed entries that the console counts, if the position lacks their number. */
+const MAX_COUNTED = 100;
 
 /** The age from which an unread entry is marked. */
 const BEHIND_MS = 60_000;
@@ -37,38 +43,75 @@ export class Consumers {
   }
 
   async #refresh() {
-    const { streams } = await json(`api/v1/streams?prefix=${POSITIONS}&limit=${MAX_CONSUMERS + 1}`);
+    const { streams } = await json(`api/v1/streams?prefix=${POSITIONS}&limit=${MAX_NAMES}`);
+    const failed = await json(`api/v1/streams?prefix=${FAILED}&limit=${MAX_NAMES}`);
+    const lastFailed = new Map(failed.streams.map(({ name, last }) => [name.slice(FAILED.length), last]));
+    const shown = [];
     const known = new Map();
-    for (const { name, last } of streams.slice(0, MAX_CONSUMERS)) {
+    for (const { name, last } of streams) {
+      if (shown.length > MAX_CONSUMERS) break;
       const before = this.#known.get(name);
       const consumer = before?.offset === last ? before : await read(name);
-      if (consumer?.stored) await search(consumer);
-      if (consumer) known.set(name, consumer);
+      known.set(name, consumer);
+      if (!consumer.isDeleted) shown.push(consumer);
+      if (consumer.stored) {
+        await search(consumer);
+        await count(consumer, before, lastFailed.get(consumer.name) ?? -1);
+      }
     }
     this.#known = known;
-    this.#section.hidden = known.size === 0;
-    list(this.#section.querySelector('tbody'), [...known.values()], row, fill);
-    const isCut = streams.length > MAX_CONSUMERS;
+    this.#section.hidden = shown.length === 0;
+    list(this.#section.querySelector('tbody'), shown.slice(0, MAX_CONSUMERS), row, fill);
+    const isCut = shown.length > MAX_CONSUMERS;
     say(this.#section.querySelector('p'), isCut ? `The first ${MAX_CONSUMERS}; "replicated-log consumers" lists all.` : '');
   }
 }
 
 async function read(stream) {
   const [entry] = (await json(`api/v1/streams/${stream}?from=last`)).entries;
-  if (!entry) return null; // trimmed meanwhile
-  const stored = parse(entry);
   const name = stream.slice(POSITIONS.length);
-  return { name, offset: entry.offset, stored, next: stored?.next, unread: null, isSearched: false, mayHaveLost: false };
+  if (!entry) return { name, invalid: 'it was erased or trimmed' };
+  const stored = parse(entry.message);
+  if (stored?.deleted === true) return { name, offset: entry.offset, isDeleted: true };
+  const invalid = fault(stored, entry.offset);
+  if (invalid) return { name, offset: entry.offset, invalid };
+  return { name, offset: entry.offset, stored, next: stored.next, unread: null, isSearched: false, mayHaveLost: stored.lostBelow > 0 };
 }
 
-function parse({ offset, message }) {
+function parse(message) {
   try {
-    const stored = JSON.parse(message);
-    const isValid = typeof stored.streams === 'string' && STREAMS.test(stored.streams) && OWNER.test(stored.owner ?? '')
-      && Number.isInteger(stored.next) && stored.next >= 0 && stored.next <= offset;
-    return isValid ? stored : null;
+    return JSON.parse(message);
   } catch {
     return null;
+  }
+}
+
+/** Returns what is wrong with a position; empty for nothing. */
+function fault(stored, offset) {
+  if (!(stored instanceof Object)) return 'not a JSON object';
+  if ('hold' in stored) return 'a command is changing it';
+  if (typeof stored.streams !== 'string' || !STREAMS.test(stored.streams)) return 'wrong "streams"';
+  if (!OWNER.test(stored.owner ?? '')) return 'wrong "owner"';
+  const isOffset = (value) => Number.isInteger(value) && value >= 0 && value <= offset;
+  const wrong = ['next', 'failed', 'retried', 'lostBelow'].find((name) => !isOffset(stored[name] ?? (name === 'next' ? -1 : 0)));
+  return wrong ? `wrong "${wrong}"` : '';
+}
+
+/** Counts the records of failed entries again if they have changed. */
+async function count(consumer, before, last) {
+  const from = consumer.stored.retried ?? 0;
+  const range = `${from} ${last}`;
+  const known = before?.range === range ? before.records : null;
+  consumer.records = known ?? (last < from ? 0 : await records(consumer.name, from));
+  consumer.range = range;
+}
+
+async function records(name, from) {
+  try {
+    return (await json(`api/v1/streams/${FAILED}${name}?from=${from}&limit=${MAX_COUNTED}`)).entries.length;
+  } catch (error) {
+    if (!(error instanceof Refused) || error.status !== 410) throw error;
+    return records(name, (await json('api/v1/cluster')).start);
   }
 }
 
@@ -100,7 +143,7 @@ function skips({ name, stored }, stream) {
 
 function row() {
   const made = element('tr');
-  made.append(element('th'), element('td'), element('td'), element('td'), element('td'));
+  made.append(element('th'), element('td'), element('td'), element('td'), element('td'), element('td'));
   made.firstElementChild.setAttribute('scope', 'row');
   return made;
 }
@@ -108,11 +151,18 @@ function row() {
 function fill(place, consumer) {
   const { name, stored, unread, mayHaveLost } = consumer;
   const texts = stored
-    ? [name, stored.streams, String(stored.owner ?? 'none'), number.format(stored.next), backlog(consumer)]
-    : [name, '', '', '', 'invalid position'];
+    ? [name, stored.streams, String(stored.owner ?? 'none'), number.format(stored.next), failures(consumer), backlog(consumer)]
+    : [name, '', '', '', '', `invalid position: ${consumer.invalid}`];
   texts.forEach((text, i) => say(place.children[i], text));
   const isBehind = unread !== null && Date.now() - unread > BEHIND_MS;
+  place.children[4].className = texts[4] === 'none' ? '' : 'warn';
   place.lastElementChild.className = !stored || mayHaveLost || isBehind ? 'warn' : '';
+}
+
+function failures({ stored, records: counted }) {
+  const failed = Math.max(stored.failed ?? 0, counted);
+  if (failed === 0) return 'none';
+  return number.format(failed) + (failed === MAX_COUNTED && stored.failed !== failed ? ' or more' : '') + (stored.retryUntil ? '; retrying' : '');
 }
 
 function backlog(consumer) {

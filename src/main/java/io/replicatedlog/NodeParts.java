@@ -6,6 +6,7 @@ import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
@@ -117,6 +118,12 @@ class NodeParts {
     @Singleton
     NamedStreams streams() {
         return node.streams();
+    }
+
+    @Produces
+    @Singleton
+    AppendIntake intake() {
+        return node.intake();
     }
 
     @Produces

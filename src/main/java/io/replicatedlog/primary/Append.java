@@ -101,4 +101,19 @@ public record Append(
                 writer,
                 Entry.Kind.ERASURE);
     }
+
+    /** One message of this node in the log with this id, if the stream has no entry from {@code expected} on. */
+    public static Append ofStream(String stream, String message, long expected, UUID logId) {
+        return new Append(
+                "",
+                OptionalLong.empty(),
+                List.of(message.getBytes(UTF_8)),
+                new AppendStreams(List.of(stream), Map.of(stream, expected)),
+                WriteQuorum.majority(1),
+                Set.of(),
+                Optional.of(logId),
+                SpanContext.getInvalid(),
+                "",
+                Entry.Kind.MESSAGE);
+    }
 }

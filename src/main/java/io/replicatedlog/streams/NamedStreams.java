@@ -182,6 +182,12 @@ public final class NamedStreams {
         return index.ask(index.catchUp(), runs -> runs.between(name, from, until, 1)).length > 0;
     }
 
+    /** Counts a stream's committed entries from an offset on, erased or not, up to a limit. */
+    public int countEntries(String name, long from, int most) {
+        long end = index.catchUp();
+        return index.ask(end, runs -> runs.between(name, Math.max(from, log.start()), end, most)).length;
+    }
+
     /** Closes the store. The next start reads the entries that were not saved from the log. */
     public void close() {
         isClosed = true;

@@ -11,10 +11,10 @@ import io.replicatedlog.metrics.ConsumerSurvey.Result;
 import io.replicatedlog.reading.SampleReads;
 import io.replicatedlog.runtime.Clock;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The entry at offset N has the time N s, and the survey runs at 1,000 s. */
 class ConsumerSurveyTest {
@@ -25,20 +25,21 @@ class ConsumerSurveyTest {
     /** The time that passes with each look at the clock. */
     private long tickMs;
 
-    private final ConsumerSurvey survey = new ConsumerSurvey(node.streams, new Clock() {
-        private long nowMs;
+    private final ConsumerSurvey survey =
+            new ConsumerSurvey(log, node.streams, (stream, message, expected) -> append(stream, message), new Clock() {
+                private long nowMs;
 
-        @Override
-        public long nanoTime() {
-            nowMs += tickMs;
-            return nowMs * 1_000_000;
-        }
+                @Override
+                public long nanoTime() {
+                    nowMs += tickMs;
+                    return nowMs * 1_000_000;
+                }
 
-        @Override
-        public long wallClockMs() {
-            return 1_000_000;
-        }
-    });
+                @Override
+                public long wallClockMs() {
+                    return 1_000_000;
+                }
+            });
 
     @ParameterizedTest
     @CsvSource({"order-1, 997", "order-*, 997", "*, 998", "failed:*, 999", "consumer:*, 0", "quiet, 0", "quiet*, 0"})
@@ -46,7 +47,8 @@ class ConsumerSurveyTest {
         List.of("order-1", "failed:other", "stock", "order-1").forEach(stream -> append(stream, "message"));
         position("billing", streams, 1);
 
-        assertThat(survey.run()).isEqualTo(new Result(List.of(new Consumer("billing", "a/1_", 1, seconds)), true));
+        assertThat(survey.run())
+                .isEqualTo(new Result(List.of(new Consumer("billing", "a/1_", 1, seconds, 0, false)), Map.of(), true));
     }
 
     @Test
@@ -65,11 +67,14 @@ class ConsumerSurveyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"hello", "{\"next\":0}", "{\"streams\":\"a\",\"next\":1}"})
-    void shouldSayThatAPositionIsInvalid(String message) {
+    @CsvSource(
+            delimiter = '|',
+            value = {"hello | not-an-object", "{\"next\":0} | streams", "{\"streams\":\"a\",\"next\":1} | next"})
+    void shouldSayThatAPositionIsInvalid(String message, String reason) {
         append("consumer:billing", message);
 
-        assertThat(List.of(survey.run(), survey.run())).containsOnly(new Result(List.of(), false));
+        assertThat(List.of(survey.run(), survey.run()))
+                .containsOnly(new Result(List.of(), Map.of("billing", reason), false));
 
         position("billing", "orders", 0);
         assertThat(survey.run().isComplete()).isTrue();
@@ -103,6 +108,57 @@ class ConsumerSurveyTest {
 
         assertThat(result.consumers()).hasSize(ConsumerSurvey.MAX_CONSUMERS);
         assertThat(result.isComplete()).isFalse();
+    }
+
+    @Test
+    void shouldCountFailedEntriesByTheirRecordsOrByThePosition() {
+        List.of("a", "b", "c").forEach(message -> append("failed:billing", message));
+        position("billing", "orders", 0);
+        assertThat(only().failed()).isEqualTo(3);
+
+        append("consumer:billing", "{\"streams\":\"orders\",\"next\":4,\"retried\":2}");
+        assertThat(only().failed()).isOne();
+
+        append("consumer:billing", "{\"streams\":\"orders\",\"next\":4,\"failed\":2,\"lostBelow\":1}");
+        log.trim(4);
+        assertThat(only()).isEqualTo(new Consumer("billing", "", 4, 0, 2, true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"order-*, other, false", "order-*, order-1, true", "order-1, other, false", "order-1, order-1, true"})
+    void shouldKeepATrimmedPositionAndTellALossFromNone(String streams, String trimmed, boolean isLoss) {
+        append("other", "first");
+        position("billing", streams, 1);
+        append(trimmed, "message");
+        survey.run();
+
+        log.trim(log.end());
+
+        assertThat(List.of(only(), only(), only())).allMatch(consumer -> consumer.mayHaveLost() == isLoss);
+        assertThat(node.streams
+                        .named("consumer:billing")
+                        .page(log.start(), 10, 10_000)
+                        .entries())
+                .hasSize(1);
+    }
+
+    @Test
+    void shouldForgetADeletedConsumer() {
+        position("billing", "orders", 0);
+        survey.run();
+        append("consumer:billing", "{\"deleted\":true}");
+        assertThat(survey.run()).isEqualTo(new Result(List.of(), Map.of(), true));
+
+        log.trim(log.end());
+
+        assertThat(survey.run()).isEqualTo(new Result(List.of(), Map.of(), true));
+        assertThat(log.end()).isEqualTo(2);
+    }
+
+    private Consumer only() {
+        List<Consumer> consumers = survey.run().consumers();
+        assertThat(consumers).hasSize(1);
+        return consumers.get(0);
     }
 
     private List<Double> ages() {

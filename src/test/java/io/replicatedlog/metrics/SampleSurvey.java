@@ -1,5 +1,6 @@
 package io.replicatedlog.metrics;
 
+import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.streams.NamedStreams;
@@ -11,8 +12,8 @@ public final class SampleSurvey implements Runnable {
 
     private final ConsumerSurvey survey;
 
-    public SampleSurvey(NamedStreams streams, Clock clock) {
-        survey = new ConsumerSurvey(streams, clock);
+    public SampleSurvey(Log log, NamedStreams streams, Clock clock) {
+        survey = new ConsumerSurvey(log, streams, (stream, message, expected) -> {}, clock);
     }
 
     @Override

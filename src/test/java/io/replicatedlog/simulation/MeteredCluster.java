@@ -87,7 +87,9 @@ final class MeteredCluster implements AutoCloseable {
         assertEveryNodeHasANewEntry();
         whileFailing(APPEND_PERIOD_MS, this::append);
         primary.machine.every(
-                SampleSurvey.PERIOD_MS, new SampleSurvey(primary.process().streams(), primary.machine));
+                SampleSurvey.PERIOD_MS,
+                new SampleSurvey(
+                        primary.process().storage().log(), primary.process().streams(), primary.machine));
         PRODUCT.addHandler(handler);
     }
 

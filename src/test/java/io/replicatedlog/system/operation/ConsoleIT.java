@@ -99,12 +99,20 @@ class ConsoleIT {
         appendTo("consumer:wrong", "hello");
         awaitText("#consumers tbody", "tickets ticket-* <b>a/1");
         awaitText("#consumers tbody td:last-child", "none");
-        awaitText("#consumers tbody", "invalid position");
+        awaitText("#consumers tbody", "invalid position: not a JSON object");
 
         appendTo("ticket-2", "unread");
 
         awaitText("#consumers tbody td:last-child", "s old");
         picture("consumers");
+
+        appendTo("failed:tickets", "{}");
+        appendTo("consumer:wrong", "{\"deleted\":true}");
+        awaitText("#consumers tbody td:nth-child(5)", "1");
+        appendTo("consumer:tickets", "{\"streams\":\"ticket-*\",\"next\":0,\"failed\":2,\"lostBelow\":1}");
+        awaitText("#consumers tbody td:nth-child(5)", "2");
+        awaitText("#consumers tbody td:last-child", "may have lost");
+        assertThat(find("#consumers tbody").getText()).doesNotContain("wrong");
     }
 
     @Test
