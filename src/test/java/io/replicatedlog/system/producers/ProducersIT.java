@@ -10,6 +10,7 @@ import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.Json;

@@ -1,6 +1,5 @@
 package io.replicatedlog.system.promises;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -13,19 +12,22 @@ import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.runtime.LogLines;
+import io.replicatedlog.system.faults.FaultyLink;
+import io.replicatedlog.system.fixture.Pause;
+import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SharedCluster;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -179,7 +181,7 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldShowAConsumerWithoutInstancesToOperators() throws Exception {
+    void shouldShowAConsumerWithoutInstancesToOperators() {
         append("seen", "handled");
         LogConsumer consumer = log.consume("watched", "seen*", noting("one"));
         awaitHandled("one handled 0");
@@ -203,6 +205,64 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
                         + ",\"generation\":1,\"oldestUnread\":" + unreadMs + "}");
     }
 
+    @Test
+    void shouldShowAConsumerThatATrimHasOvertakenUntilItIsDismissedOrDeleted() {
+        new Consumers(log).rewind("late", "late-*", append("late-1", "lost"));
+        awaitMetric("lost\\{consumer=\"late\".* 0.0", true);
+        long start = append("other", "kept");
+        assertThat(primary.post("/api/v1/trim", "{\"before\":" + start + "}").status())
+                .isEqualTo(200);
+
+        awaitMetric("lost\\{consumer=\"late\".* 1.0", true);
+        await().atMost(SOON).until(() -> new Consumers(log).report("late").isPresent());
+        assertThat(command("consumers")).containsPattern("late .* may have lost trimmed entries\n");
+        command("consumers", "dismiss", "late");
+        awaitMetric("lost\\{consumer=\"late\".* 0.0", true);
+
+        LogConsumer running = log.consume("late", "late-*", noting("one"));
+        await().atMost(SOON).until(running::isActive);
+        assertThat(command("consumers", "delete", "late")).startsWith("late is deleted");
+        assertThat(running.ended()).failsWithin(SOON);
+        awaitMetric("position\\{consumer=\"late\".*", false);
+        assertThat(command("consumers")).doesNotContain("late");
+    }
+
+    @Test
+    void shouldLetADistantOperatorRewindABusyConsumer() {
+        long first = append("busy", Collections.nCopies(5_000, "work").toArray(String[]::new));
+        AtomicLong generation = new AtomicLong(-1);
+        log.consume("busy", "busy", entry -> {
+            Pause.ofMs(20);
+            entry.append("busy-results", entry.message());
+            generation.set(entry.generation());
+        });
+        await().atMost(SOON).until(() -> generation.get() == 0);
+
+        try (FaultyLink link = new FaultyLink(cluster.secondary(1).url());
+                LogClient distant = LogClient.of(link.url())) {
+            link.there.delay(40);
+            link.back.delay(40);
+            assertThat(new Consumers(distant).rewind("busy", first)).isEqualTo(1);
+        }
+        await().atMost(SOON).until(() -> generation.get() == 1);
+    }
+
+    @Test
+    void shouldContinueAfterARewindPastAHandlerThatHangs() {
+        long hanging = append("stuck", "hang", "next");
+        log.consume("stuck", "stuck", new ConsumerOptions().lease(Duration.ofSeconds(3)), entry -> {
+            noting("one").handle(entry);
+            if (entry.offset() == hanging) {
+                new CountDownLatch(1).await();
+            }
+        });
+        awaitHandled("one hang 0");
+
+        new Consumers(log).rewind("stuck", hanging + 1);
+
+        awaitHandled("one next 1");
+    }
+
     private void awaitMetric(String pattern, boolean isThere) {
         await().atMost(SOON)
                 .until(() -> isThere
@@ -213,17 +273,10 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
     }
 
     /** Runs the program {@code replicated-log}, and returns its output. */
-    private static String command(String... arguments) throws IOException, InterruptedException {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                "target/replicated-log.jar"));
-        line.addAll(List.of(arguments));
-        line.addAll(List.of("--url", cluster.secondary(1).url()));
-        Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
-        return output;
+    private static String command(String... arguments) {
+        return Program.jar(arguments)
+                .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
+                .output();
     }
 
     private EntryHandler noting(String instance) {

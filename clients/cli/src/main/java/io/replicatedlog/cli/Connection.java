@@ -129,7 +129,7 @@ final class Connection {
         return file(authorities, "REPLICATEDLOG_CACERT").map(this::trusting);
     }
 
-    private SSLContext trusting(Path file) {
+    SSLContext trusting(Path file) {
         InputStream pem = new ByteArrayInputStream(bytes(file));
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -1,20 +1,24 @@
 package io.replicatedlog.cli;
 
+import static java.util.stream.Collectors.joining;
+
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.ConsumerReport;
 import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "consumers",
-        description = "List the consumers, with the age of their oldest unread entries; or rewind one.",
-        subcommands = RewindConsumer.class)
+        description = "List the consumers, with their unread, failed and lost entries; or change one.",
+        subcommands = {RewindConsumer.class, RetryConsumer.class, DismissConsumer.class, DeleteConsumer.class})
 final class ListConsumers implements Callable<Integer> {
 
     private static final String NONE = "-";
@@ -35,7 +39,7 @@ final class ListConsumers implements Callable<Integer> {
     public Integer call() {
         try (LogClient log = connection.client().build();
                 Lines out = shell.lines()) {
-            List<ConsumerStatus> consumers = new Consumers(log).list();
+            List<ConsumerReport> consumers = new Consumers(log).reports();
             if (isJson) {
                 consumers.forEach(consumer -> out.write(json(consumer)));
             } else {
@@ -47,9 +51,17 @@ final class ListConsumers implements Callable<Integer> {
         }
     }
 
-    private static void add(ConsumerStatus consumer, Table table) {
+    private static void add(ConsumerReport report, Table table) {
+        ConsumerStatus consumer = report.status();
         if (consumer.position() < 0) {
-            table.add(consumer.name(), NONE, NONE, NONE, NONE, NONE, problem(consumer));
+            table.add(
+                    consumer.name(),
+                    NONE,
+                    NONE,
+                    NONE,
+                    NONE,
+                    NONE,
+                    problem(consumer) + ": " + Lines.printable(report.invalid().orElse("")));
             return;
         }
         table.add(
@@ -59,7 +71,13 @@ final class ListConsumers implements Callable<Integer> {
                 consumer.position(),
                 consumer.generation(),
                 consumer.oldestUnread().map(ListConsumers::age).orElse(NONE),
-                problem(consumer));
+                Stream.of(failures(report), problem(consumer))
+                        .filter(text -> !text.isEmpty())
+                        .collect(joining("; ")));
+    }
+
+    private static String failures(ConsumerReport report) {
+        return report.failed() == 0 ? "" : report.failed() + " failed" + (report.isRetrying() ? ", retrying" : "");
     }
 
     private static String problem(ConsumerStatus consumer) {
@@ -77,7 +95,8 @@ final class ListConsumers implements Callable<Integer> {
         return age.toHours() < 2 ? age.toMinutes() + "m" : age.toHours() + "h";
     }
 
-    private static String json(ConsumerStatus consumer) {
+    private static String json(ConsumerReport report) {
+        ConsumerStatus consumer = report.status();
         return JsonLine.of(json -> {
             json.write("name", consumer.name());
             if (consumer.position() >= 0) {
@@ -89,9 +108,13 @@ final class ListConsumers implements Callable<Integer> {
                 json.write("owner", consumer.owner());
             }
             consumer.oldestUnread().ifPresent(time -> json.write("oldestUnread", time.toEpochMilli()));
+            if (report.failed() > 0) {
+                json.write("failed", report.failed()).write("retrying", report.isRetrying());
+            }
             if (!problem(consumer).isEmpty()) {
                 json.write("problem", problem(consumer));
             }
+            report.invalid().ifPresent(why -> json.write("detail", why));
         });
     }
 }

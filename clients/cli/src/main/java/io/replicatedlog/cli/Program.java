@@ -30,6 +30,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             AppendLines.class,
             ReadEntries.class,
             ListStreams.class,
+            Consume.class,
             ListConsumers.class,
             ShowStatus.class,
             ChangeMembers.class,

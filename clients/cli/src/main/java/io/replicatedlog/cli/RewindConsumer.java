@@ -6,25 +6,14 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
 import java.time.OffsetDateTime;
-import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 @Command(
         name = "rewind",
         description = "Move the position of a consumer, also while it runs, and raise its generation.")
-final class RewindConsumer implements Callable<Integer> {
-
-    private final Shell shell;
-
-    @Mixin
-    Connection connection;
-
-    @Parameters(paramLabel = "NAME", description = "The consumer.")
-    String name;
+final class RewindConsumer extends ConsumerChange {
 
     @Option(names = "--to", paramLabel = "OFFSET", description = "The next offset to handle, start or end.")
     String to;
@@ -42,33 +31,16 @@ final class RewindConsumer implements Callable<Integer> {
     String streams;
 
     RewindConsumer(Shell shell) {
-        this.shell = shell;
+        super(shell);
     }
 
     @Override
-    public Integer call() {
-        if (!connection
-                .command
-                .commandLine()
-                .getParent()
-                .getParseResult()
-                .matchedOptions()
-                .isEmpty()) {
-            throw connection.misuse("Give the options after rewind"); // else the default URL could be another log
-        }
-        ToLongFunction<LogClient> target = target();
-        shell.ending().reached("nothing was changed");
-        try (LogClient log = connection.client().build()) {
-            long offset = target.applyAsLong(log);
-            Consumers consumers = new Consumers(log);
-            shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
-            long generation =
-                    streams == null ? consumers.rewind(name, offset) : consumers.rewind(name, streams, offset);
-            shell.print(name + " continues at offset " + offset + ", in generation " + generation);
-            return 0;
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(e.getMessage());
-        }
+    String change(LogClient log) {
+        long offset = target().applyAsLong(log);
+        Consumers consumers = new Consumers(log);
+        shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
+        long generation = streams == null ? consumers.rewind(name, offset) : consumers.rewind(name, streams, offset);
+        return name + " continues at offset " + offset + ", in generation " + generation;
     }
 
     private ToLongFunction<LogClient> target() {

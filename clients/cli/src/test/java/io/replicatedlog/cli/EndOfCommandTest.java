@@ -158,6 +158,42 @@ class EndOfCommandTest {
                     "may take effect",
                     box -> box.node.on("/streams/consumer:c", 200, NO_ENTRIES).on("/append", 200, STORED)),
             new Row(
+                    "consumers retry",
+                    "c",
+                    Work.CHANGE,
+                    true,
+                    "has no failed entries",
+                    "c has no failed entries",
+                    "may take effect",
+                    EndOfCommandTest::storePosition),
+            new Row(
+                    "consumers dismiss",
+                    "c",
+                    Work.CHANGE,
+                    true,
+                    "keeps its records",
+                    "c has no failed or lost",
+                    "may take effect",
+                    EndOfCommandTest::storePosition),
+            new Row(
+                    "consumers delete",
+                    "c",
+                    Work.CHANGE,
+                    true,
+                    "--to 9",
+                    "c is deleted",
+                    "nothing was changed",
+                    EndOfCommandTest::storePosition),
+            new Row(
+                    "consume",
+                    "c s --until-end --post http://127.0.0.1:1",
+                    Work.SILENT,
+                    true,
+                    "",
+                    "",
+                    "handled 0 entries",
+                    EndOfCommandTest::storePosition),
+            new Row(
                     "status",
                     "",
                     Work.OUTPUT,
@@ -677,6 +713,22 @@ class EndOfCommandTest {
         }
     }
 
+    /** The consumer c has read all of the stream s, and another instance owns its name. */
+    private static void storePosition(Sandbox box) {
+        String position =
+                "{'streams':'s','next':9,'generation':0,'owner':'o','leaseMs':3600000,'serial':1}".replace("'", "\\'");
+        String none = "{'entries':[],'next':10,'start':0,'committed':10}";
+        box.node
+                .on(
+                        "/streams/consumer:c",
+                        200,
+                        "{'entries':[{'offset':9,'epoch':1,'timestamp':1,'stream':'consumer:c','message':'" + position
+                                + "'}],'next':10,'start':0,'committed':10}")
+                .on("/streams/s", 200, none)
+                .on("/streams/failed:c", 200, none)
+                .on("/append", 200, STORED);
+    }
+
     private static void copyBackup(Sandbox box) throws IOException {
         Files.copy(Sandbox.BACKUP, box.folder.resolve("backup"));
     }
@@ -720,7 +772,8 @@ class EndOfCommandTest {
         assertThat(result.status()).as(result.err()).isZero();
         assertThat(result.err()).matches(row.command().equals("token") ? ".* has the id \\S+\n" : "");
         if (row.work() == Work.SILENT) {
-            assertThat(box.node.appended()).containsExactly(new ExportedEntry("", "a"));
+            assertThat(box.node.appended())
+                    .isEqualTo(row.command().equals("consume") ? List.of() : List.of(new ExportedEntry("", "a")));
         } else {
             assertThat(result.out()).containsPattern(row.output() + "\n+\\z");
         }

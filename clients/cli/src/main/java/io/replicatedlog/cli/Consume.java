@@ -1,0 +1,192 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.cli.consume.EntryPost;
+import io.replicatedlog.cli.consume.EntryProgram;
+import io.replicatedlog.cli.consume.Receiver;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.ConsumerReport;
+import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.client.consumer.LogConsumer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "consume",
+        description = "Run a consumer: pass each entry to a web service or a program, in order and at least once.",
+        showEndOfOptionsDelimiterInUsageHelp = true)
+final class Consume implements Callable<Integer> {
+
+    private static final int MAX_SECONDS = 3_000;
+
+    /** The time for storing the last position, after the handler's limit. */
+    private static final Duration RELEASE = Duration.ofSeconds(10);
+
+    private static final long POLL_MS = 250;
+
+    private final Shell shell;
+    private final AtomicLong handled = new AtomicLong();
+
+    @Mixin
+    Connection connection;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The consumer.")
+    String name;
+
+    @Parameters(index = "1", paramLabel = "STREAMS", description = "A stream, or a prefix and *.")
+    String streams;
+
+    @Parameters(
+            index = "2..*",
+            paramLabel = "PROGRAM",
+            description = "After --: a program and its arguments. It reads the message; status 0 means handled.")
+    List<String> program = new ArrayList<>();
+
+    @Option(
+            names = "--post",
+            paramLabel = "URL",
+            description = "Send each entry there as a CloudEvent; 2xx means handled.")
+    String post;
+
+    @Option(
+            names = "--post-cacert",
+            paramLabel = "FILE",
+            description = "The authorities to trust for --post, as PEM. Default: those of Java.")
+    Path postAuthorities;
+
+    @Option(
+            names = "--attempts",
+            paramLabel = "N",
+            description = "Set an entry aside in failed:NAME after this many attempts. Default: no limit.")
+    int attempts = Integer.MAX_VALUE;
+
+    @Option(names = "--handler-timeout", paramLabel = "SECONDS", description = "The limit of one attempt. Default: 60.")
+    int handlerSeconds = 60;
+
+    @Option(
+            names = "--lease",
+            paramLabel = "SECONDS",
+            description = "How long this instance may be silent before another one takes over. Default: 15.")
+    int leaseSeconds = 15;
+
+    @Option(names = "--until-end", description = "End once the entries that the log has at the start are handled.")
+    boolean isUntilEnd;
+
+    Consume(Shell shell) {
+        this.shell = shell;
+    }
+
+    @Override
+    public Integer call() {
+        ConsumerOptions options = options();
+        shell.ending().reached(() -> "handled " + Words.count(handled.get(), "entry", "entries"));
+        ConsumerLines lines = new ConsumerLines(shell);
+        try (lines;
+                Receiver receiver = receiver();
+                LogClient log = connection.client().build()) {
+            checkNames(log);
+            long end = isUntilEnd ? committedEnd(log) : 0;
+            LogConsumer consumer = log.consume(name, streams, options, entry -> {
+                receiver.handle(entry);
+                handled.incrementAndGet();
+            });
+            Runnable stop = () -> {
+                consumer.stop();
+                receiver.stopWaiting();
+                consumer.close();
+            };
+            shell.ending().onSignal(Duration.ofSeconds(handlerSeconds).plus(RELEASE), stop);
+            try {
+                CompletableFuture<Void> ended = consumer.ended().toCompletableFuture();
+                if (isUntilEnd) {
+                    awaitEnd(new Consumers(log), end, ended);
+                } else {
+                    ended.join();
+                }
+            } finally {
+                stop.run();
+            }
+            return 0;
+        }
+    }
+
+    private ConsumerOptions options() {
+        if (attempts < 1) {
+            throw connection.misuse("--attempts must be at least 1");
+        }
+        if (Math.min(handlerSeconds, leaseSeconds) < 1 || Math.max(handlerSeconds, leaseSeconds) > MAX_SECONDS) {
+            throw connection.misuse("--handler-timeout and --lease must be from 1 to " + MAX_SECONDS);
+        }
+        return new ConsumerOptions()
+                .attempts(attempts)
+                .lease(Duration.ofSeconds(leaseSeconds))
+                .closeTimeout(Duration.ofSeconds(handlerSeconds + 1L));
+    }
+
+    private Receiver receiver() {
+        if ((post == null) == program.isEmpty()) {
+            throw connection.misuse("Give either --post URL, or -- PROGRAM; put a prefix with * in quotes");
+        }
+        Duration limit = Duration.ofSeconds(handlerSeconds);
+        try {
+            return post == null
+                    ? new EntryProgram(program, shell.environment(), limit)
+                    : new EntryPost(post, Optional.ofNullable(postAuthorities).map(connection::trusting), limit);
+        } catch (IllegalArgumentException e) {
+            throw connection.misuse(e.getMessage());
+        }
+    }
+
+    private void checkNames(LogClient log) {
+        try {
+            log.feed(streams);
+            log.stream("consumer:" + name);
+        } catch (IllegalArgumentException e) {
+            throw connection.misuse(e.getMessage());
+        }
+        if (name.isEmpty() || List.of("consumer:" + name, "failed:" + name).contains(streams)) {
+            throw connection.misuse("A consumer needs a name, and cannot read its own streams");
+        }
+    }
+
+    private long committedEnd(LogClient log) {
+        return log.feed(streams)
+                .readEnd(Level.LINEARIZABLE)
+                .toCompletableFuture()
+                .join()
+                .committed();
+    }
+
+    /** Asks the log, because another instance may do the work. */
+    private void awaitEnd(Consumers consumers, long end, CompletableFuture<Void> ended) {
+        while (!consumers.report(name).filter(report -> hasReached(report, end)).isPresent()) {
+            ended.copy().completeOnTimeout(null, POLL_MS, TimeUnit.MILLISECONDS).join();
+        }
+    }
+
+    private boolean hasReached(ConsumerReport report, long end) {
+        Optional<String> obstacle = report.invalid()
+                .map(why -> "has no valid position: " + why)
+                .or(() -> Optional.of(report.status().streams())
+                        .filter(other -> !other.equals(streams))
+                        .map(other -> "has a position in " + other + ", not in " + streams));
+        if (obstacle.isPresent()) {
+            throw new CommandFailure("Consumer " + name + " " + obstacle.get() + "; see consumers rewind --help");
+        }
+        return !report.isRetrying()
+                && (report.status().oldestUnread().isEmpty() || report.status().position() >= end);
+    }
+}

@@ -1,0 +1,117 @@
+package io.replicatedlog.cli.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.client.consumer.Delivery;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Runs a program for each entry, without a shell. The program writes to the command's own output. */
+public final class EntryProgram implements Receiver {
+
+    private final List<String> command;
+    private final Map<String, String> environment;
+    private final Duration limit;
+
+    /** A program may never read its input. */
+    private final ExecutorService writers = Executors.newCachedThreadPool();
+
+    /** @throws IllegalArgumentException if there is no such program */
+    public EntryProgram(List<String> command, Map<String, String> environment, Duration limit) {
+        this.command = new ArrayList<>(command);
+        this.command.set(0, find(command.get(0), environment.getOrDefault("PATH", "/usr/bin:/bin")));
+        this.environment = environment;
+        this.limit = limit;
+    }
+
+    private static String find(String program, String path) {
+        Stream<Path> places = program.contains(File.separator)
+                ? Stream.of(Path.of(program))
+                : Stream.of(path.split(File.pathSeparator))
+                        .flatMap(folder -> Stream.of(Path.of(folder, program), Path.of(folder, program + ".exe")));
+        Path found = places.filter(EntryProgram::canRun)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "The program " + program + " does not exist, or is not executable"));
+        requireInterpreter(found);
+        return found.toAbsolutePath().toString();
+    }
+
+    private static boolean canRun(Path file) {
+        return Files.isRegularFile(file) && Files.isExecutable(file);
+    }
+
+    /** Otherwise each entry would fail, as it does with a script that has the line ends of Windows. */
+    private static void requireInterpreter(Path script) {
+        String start;
+        try (InputStream in = Files.newInputStream(script)) {
+            start = new String(in.readNBytes(256), UTF_8).split("\n", 2)[0];
+        } catch (IOException e) {
+            return; // a program need not be readable
+        }
+        if (start.startsWith("\uFEFF#!") || start.startsWith("#!") && start.endsWith("\r")) {
+            throw new IllegalArgumentException(
+                    script + " has a byte-order mark or the line ends of Windows; save it as UTF-8 with LF");
+        }
+        String interpreter = start.startsWith("#!") ? start.substring(2).strip().split("\\s", 2)[0] : "";
+        if (interpreter.startsWith("/") && !canRun(Path.of(interpreter))) {
+            throw new IllegalArgumentException("The interpreter " + interpreter + " of " + script + " does not exist");
+        }
+    }
+
+    @Override
+    public void handle(Delivery entry) throws Unhandled, IOException, InterruptedException {
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
+        Map<String, String> variables = builder.environment(); // untouched variables keep their bytes in any locale
+        variables.keySet().retainAll(environment.keySet());
+        environment.forEach(variables::putIfAbsent);
+        variables.put("REPLICATEDLOG_OFFSET", Long.toString(entry.offset()));
+        variables.put("REPLICATEDLOG_STREAM", entry.stream());
+        variables.put("REPLICATEDLOG_TIMESTAMP", Long.toString(entry.timestamp()));
+        variables.put("REPLICATEDLOG_BY", PercentEncoding.forEnvironment(entry.by()));
+        variables.put("REPLICATEDLOG_LOG_ID", entry.logId());
+        Process process = builder.start();
+        try {
+            writers.execute(() -> write(entry.message(), process));
+            if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new Unhandled("the program was killed after " + limit.toSeconds() + " s (--handler-timeout)");
+            }
+            if (process.exitValue() != 0) {
+                throw new Unhandled("the program ended with status " + process.exitValue());
+            }
+        } finally {
+            if (process.isAlive()) {
+                List<ProcessHandle> children = process.descendants().toList();
+                process.toHandle().destroyForcibly(); // Process would close the input, and so wait for the writer
+                children.forEach(ProcessHandle::destroyForcibly);
+            }
+        }
+    }
+
+    private static void write(String message, Process process) {
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(message.getBytes(UTF_8));
+        } catch (IOException e) {
+            // The program has closed its input; its status decides.
+        }
+    }
+
+    @Override
+    public void close() {
+        writers.shutdown();
+    }
+}

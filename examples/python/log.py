@@ -1,0 +1,49 @@
+"""Calls the nodes of a replicated log, with the standard library alone."""
+
+import http.client
+import json
+import os
+import ssl
+import time
+import urllib.error
+import urllib.request
+import uuid
+from typing import Any
+
+NODES = os.environ.get("REPLICATEDLOG_URL", "http://localhost:8080").split(",")
+TOKEN = os.environ.get("REPLICATEDLOG_TOKEN")
+TLS = ssl.create_default_context(cafile=os.environ.get("REPLICATEDLOG_CACERT"))
+
+
+class Refused(Exception):
+    """The log has refused a request, and would refuse it again."""
+
+    def __init__(self, status: int, problem: str) -> None:
+        super().__init__(f"{status} {problem}")
+        self.status = status
+
+
+def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
+    """Reads, or appends a body. Tries node after node until one answers. Returns the answer and the id of the log."""
+    headers = {"Content-Type": "application/json"}
+    if body is not None:
+        headers["Idempotency-Key"] = str(uuid.uuid4())  # the same for each try, so the log stores the body once
+    if log_id:
+        headers["Log-Id"] = log_id  # a restored log has other entries at the same offsets, and refuses this id
+    if TOKEN:
+        headers["Authorization"] = f"Bearer {TOKEN}"
+    data = None if body is None else json.dumps(body).encode()
+    while True:
+        request = urllib.request.Request(f"{NODES[0]}/api/v1/{path}", data, headers)
+        try:
+            with urllib.request.urlopen(request, timeout=15, context=TLS) as answer:
+                if answer.status == 200:
+                    return json.load(answer), answer.headers["Log-Id"]
+        except urllib.error.HTTPError as error:
+            if error.code < 500 and error.code not in (404, 408, 429):  # a starting node answers 404
+                raise Refused(error.code, error.read().decode()) from None
+        except (OSError, http.client.HTTPException) as error:
+            if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
+                raise
+        NODES.append(NODES.pop(0))
+        time.sleep(0.2)

@@ -1,0 +1,34 @@
+"""Withdraws money unless the account lacks it, also beside other writers and through a fail-over: withdraw.py ACCOUNT CENTS"""
+
+import json
+import sys
+
+from log import Refused, call
+
+
+def balance(account: str) -> tuple[int, int, str]:
+    """Returns the sum of the account's entries, the offset behind them, and the id of the log."""
+    cents, end, log_id = 0, 0, ""
+    while True:
+        page, log_id = call(f"streams/{account}?from={end}&level=linearizable", log_id=log_id)
+        cents += sum(json.loads(entry["message"])["cents"] for entry in page["entries"])
+        end = page["next"]
+        if not page["entries"]:
+            return cents, end, log_id
+
+
+def withdraw(account: str, cents: int) -> bool:
+    while True:
+        available, end, log_id = balance(account)
+        if available < cents:
+            return False
+        try:
+            call("append", {"stream": account, "data": {"cents": -cents}, "expect": {account: end}}, log_id)
+            return True
+        except Refused as refusal:
+            if refusal.status != 412:  # another writer was faster: decide again
+                raise
+
+
+if __name__ == "__main__":
+    print("withdrawn" if withdraw(sys.argv[1], int(sys.argv[2])) else "refused")
