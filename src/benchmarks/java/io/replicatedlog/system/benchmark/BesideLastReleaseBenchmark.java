@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three nodes of the last release and three of this one take turns at the same work. Each figure is the median of the rounds. */
 class BesideLastReleaseBenchmark {
 
-    private static final int WARM_UP_S = Integer.getInteger("bench.warmUpSeconds", 60);
-    private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
+    private static final int WARM_UP_S = Integer.getInteger("bench.warmUpSeconds", 120);
+    private static final int ROUNDS = Integer.getInteger("bench.rounds", 11);
     private static final int ROUND_S = 2;
 
     private static final String MESSAGE = "x".repeat(100);

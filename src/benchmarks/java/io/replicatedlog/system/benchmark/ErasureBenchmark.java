@@ -27,7 +27,7 @@ class ErasureBenchmark {
     private static final int ENTRIES = Integer.getInteger("bench.entries", 10_000_000);
     private static final int ERASURES = ENTRIES / 100;
     private static final int AT_ONCE = 1_000;
-    private static final int SAMPLES = 21;
+    private static final int SAMPLES = 101;
     private static final String MESSAGE = "x".repeat(100);
     private static final String SECRET = "the address of customer 17";
     private static final Duration LIMIT = Duration.ofMinutes(15);
@@ -44,6 +44,7 @@ class ErasureBenchmark {
             fill();
             rewriteUnderLoad();
             measureHiding();
+            applyErasures();
             measureRestart("without");
             eraseMany();
             measureRestart("with " + ERASURES);
@@ -138,8 +139,10 @@ class ErasureBenchmark {
         for (String stream : List.of("long", "short")) {
             primary.post("/api/v1/streams/" + stream, LogClient.bulk(MESSAGE, 100, "all"));
         }
+        applyErasures();
         String url = cluster.awaitLeader().url() + "/api/v1/streams/";
-        for (int round = 0; round < 3; round++) {
+        Wrk.get(url + "long?limit=100", 2, 15);
+        for (int round = 0; round < 7; round++) {
             say(
                     "reads/s of 100 entries: behind %d erased ones %.0f; behind none %.0f",
                     ENTRIES / 10,
@@ -148,26 +151,37 @@ class ErasureBenchmark {
         }
     }
 
-    /** Measures a secondary once its files have no pending erasure. Its first pass after a start waits for no period. */
+    /** The first pass after a start waits for no period. A rewrite at any node would disturb the next figures. */
+    private void applyErasures() {
+        cluster.nodes().forEach(LibertyNode::stop);
+        cluster.restart();
+        primary = cluster.awaitLeader().client();
+        await().atMost(LIMIT).pollInterval(Duration.ofSeconds(1)).until(() -> pending() == 0);
+    }
+
     private void measureRestart(String erasures) {
         LibertyNode leader = cluster.awaitLeader();
         LibertyNode node = cluster.nodes().stream()
                 .filter(other -> !other.equals(leader))
                 .findFirst()
                 .orElseThrow();
-        node.stop();
-        node.launch().awaitReady();
-        await().atMost(LIMIT).until(() -> pending(node) == 0);
-        node.stop();
-        long startNs = System.nanoTime();
-        node.launch().awaitReady();
-        long startMs = (System.nanoTime() - startNs) / 1_000_000;
+        List<Long> startsMs = Stream.generate(() -> {
+                    node.stop();
+                    long startNs = System.nanoTime();
+                    node.launch().awaitReady();
+                    return (System.nanoTime() - startNs) / 1_000_000;
+                })
+                .limit(3)
+                .toList();
         String url = node.url() + "/api/v1/entries?from=" + ENTRIES / 2 + "&limit=100";
-        Wrk.get(url, 2, 10);
-        double reads = Wrk.get(url, 2, 4).withoutErrors().requestsPerSecond();
+        Wrk.get(url, 1, 30);
+        List<Long> reads = Stream.generate(
+                        () -> Math.round(Wrk.get(url, 2, 2).withoutErrors().requestsPerSecond()))
+                .limit(5)
+                .toList();
         say(
-                "%s erasures: a start %d ms, %.0f reads/s of 100 entries, live heap %d kB",
-                erasures, startMs, reads, Allocations.liveBytes(node.pid()) / 1_000);
+                "%s erasures: starts %s ms, %s reads/s of 100 entries, live heap %d kB",
+                erasures, startsMs, reads, Allocations.liveBytes(node.pid()) / 1_000);
     }
 
     private void erase(String streams) {
