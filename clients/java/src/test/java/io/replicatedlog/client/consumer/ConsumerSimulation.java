@@ -88,14 +88,13 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
 
     /** A standby would do the retry too, but only after a lease. */
     private void checkRetry() {
-        Optional<String> owner = log.position().map(StoredPosition::owner);
+        Optional<SimulatedInstance> owner =
+                Arrays.stream(instances).filter(each -> each.rules.isOwner()).findAny();
         log.retry();
         time.pass(3 * LEASE_MS);
         check(
                 ConsumerInvariants.RETRY,
-                fatalEntries > 0
-                        || owner.isEmpty()
-                        || owner.equals(log.position().map(StoredPosition::owner)),
+                fatalEntries > 0 || owner.isEmpty() || owner.get().rules.isOwner(),
                 log.position()::toString);
     }
 
