@@ -1892,6 +1892,9 @@ components:
       description: A problem document (RFC 9457). Some types have further members, such as the end offset
       required: [type, title, status, detail, appended]
       properties:
+        cause:
+          type: string
+          description: With read-only, "fail-over" if the primary is changing; absent for a lasting cause, such as a lost quorum
         type:
           type: string
           format: uri

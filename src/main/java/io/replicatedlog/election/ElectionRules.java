@@ -8,6 +8,8 @@ import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.runtime.Clock;
+import java.net.URI;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -33,7 +35,7 @@ import java.util.random.RandomGenerator;
  *   <li>A primary that cannot continue steps down, or transfers its leadership (thesis, section 3.10).
  * </ol>
  *
- * <p>Thread-safe: its own monitor guards all fields. Under the monitor, no method waits, logs, or calls a listener, the
+ * <p>Thread-safe: its own monitor guards all changes of fields. Under the monitor, no method waits, logs, or calls a listener, the
  * disk or another node. So a caller may hold any lock, except that of a {@link PreVote} or an {@link Election}. Times
  * are milliseconds of a monotonic clock.
  */
@@ -41,11 +43,23 @@ final class ElectionRules {
 
     private static final int TICKS_PER_TIMEOUT = 8;
 
+    /** The turns of the candidates in one election time-out. A turn is long enough for a pre-vote and a vote. */
+    private static final int TURNS_PER_TIMEOUT = 16;
+
+    /** After so many refused probes of one primary, whose heartbeats have continued, only silence starts a probe. */
+    private static final int MAX_REFUSED_PROBES = 3;
+
+    /** A fail-over that takes more election time-outs than this has met an obstacle. */
+    private static final int TIMEOUTS_OF_FAIL_OVER = 10;
+
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
     private static final Step WAIT = new Wait();
 
     private final Leadership.Settings settings;
     private final long timeoutMs;
     private final Supplier<Optional<Members>> members;
+    private final Supplier<Optional<URI>> lastPrimary;
     private final Supplier<OptionalInt> sufficientVotes;
     private final Clock clock;
     private final RandomGenerator random;
@@ -71,8 +85,36 @@ final class ElectionRules {
     /** The time from {@link #timerStartMs} until the election timer expires. */
     private long timerLengthMs;
 
+    /** The number of heartbeats so far. */
+    private long heartbeats;
+
     /** Set while a probe of the primary is under way; there is at most one. */
     private boolean isProbing;
+
+    /** The epoch of the last probed primary, and the number of probes in a row that it has refused. */
+    private Epoch probedEpoch;
+
+    private int refusedProbes;
+
+    /** Set from a heartbeat until a pre-vote was repeated early. */
+    private boolean mayAskAgain;
+
+    /** Set from a lost election until the next primary. */
+    private boolean hasLost;
+
+    /** Set from a pre-vote that reached no majority until the next primary or vote. */
+    private boolean lacksMajority;
+
+    private final long processStartMs;
+
+    /** The time of the last vote, for this node or another one. */
+    private long votedMs = LONG_AGO;
+
+    /** The time of this node's last tick as the primary. Volatile, as the next field, because each append reads it. */
+    private volatile long ledMs = LONG_AGO;
+
+    /** The end of the time after a pause in which a primary may be deposed without knowing it. */
+    private volatile long inDoubtUntilMs = LONG_AGO;
 
     /** The pre-vote under way, or {@code null}. Never set together with {@link #election}. */
     private PreVote preVote;
@@ -85,6 +127,19 @@ final class ElectionRules {
 
     /** Set once the process is stopping: this node starts no election from then on. */
     private boolean isStopping;
+
+    /** A reason to ask whether the primary's process has ended. */
+    enum Suspicion {
+        /** A tick, which looks for silence. */
+        TICK,
+        /** The primary has refused or closed a connection of this node. */
+        CONNECTION,
+        /** Another node asks for a pre-vote. */
+        PRE_VOTE
+    }
+
+    /** @param heartbeats their number at the start of the probe */
+    record Probe(Epoch epoch, long heartbeats, Suspicion suspicion) {}
 
     /** A decision, which the caller carries out without the monitor. */
     sealed interface Step {}
@@ -116,21 +171,25 @@ final class ElectionRules {
 
     /**
      * @param members the newest known members; must take no lock
+     * @param lastPrimary the primary that this node has followed last; must take no lock
      * @param sufficientVotes the number of votes that an operator has declared sufficient; must take no lock
      */
     ElectionRules(
             Leadership.Settings settings,
             Supplier<Optional<Members>> members,
+            Supplier<Optional<URI>> lastPrimary,
             Supplier<OptionalInt> sufficientVotes,
             Clock clock,
             RandomGenerator random) {
         this.settings = settings;
         this.timeoutMs = settings.timeoutMs();
         this.members = members;
+        this.lastPrimary = lastPrimary;
         this.sufficientVotes = sufficientVotes;
         this.clock = clock;
         this.random = random;
-        this.primaryReportedMs = clock.nowMs();
+        this.processStartMs = clock.nowMs();
+        this.primaryReportedMs = processStartMs;
     }
 
     /**
@@ -147,6 +206,7 @@ final class ElectionRules {
         if (election != null) {
             return new ContinueElection(election, startedMs, isLate);
         }
+        askAgainIfTooEarly();
         if (preVote != null) {
             return countPreVotes(preVote, isLate);
         }
@@ -218,6 +278,10 @@ final class ElectionRules {
         timerStartMs = clock.nowMs();
         heartbeatMs = OptionalLong.of(timerStartMs);
         lastPrimaryMs = heartbeatMs;
+        heartbeats++;
+        mayAskAgain = true;
+        hasLost = false;
+        lacksMajority = false;
     }
 
     /** Returns whether a heartbeat arrived within the election time-out. */
@@ -246,22 +310,40 @@ final class ElectionRules {
     // --- 3. Without heartbeats, the election timer expires
 
     /**
-     * Decides this node's turn among the possible candidates: a delay from 0 to below the span. Every wait that must
-     * differ between nodes takes its delay from here.
+     * Returns this node's place among the successors of the last primary, from 0: the order of the members.
      *
-     * <p>The delay is random. Three nodes with equal waits would each vote for themselves, and do so again in the next
-     * epoch. With different waits, the first candidate usually has won before the second one starts.
+     * <p>Three nodes with equal waits would each vote for themselves. Raft avoids that with random waits, of one to two
+     * time-outs. With known turns the first candidate starts after one time-out, and usually wins before the second one starts.
      */
-    private long turnMs(long spanMs) {
+    private int place() {
+        Optional<URI> primary = lastPrimary.get();
+        return (int) members.get().map(Members::list).orElse(List.of()).stream()
+                .takeWhile(member -> !member.equals(settings.self()))
+                .filter(member -> !primary.equals(Optional.of(member.url())))
+                .count();
+    }
+
+    private long turnMs() {
+        return place() * timeoutMs / TURNS_PER_TIMEOUT;
+    }
+
+    /** A delay from 0 to below the span. Chance decides where turns have failed, or the nodes' timers have no common start. */
+    private long randomMs(long spanMs) {
         return random.nextLong(spanMs);
     }
 
     /** One to two election time-outs. */
     private long usualWaitMs() {
-        return timeoutMs + turnMs(timeoutMs);
+        return timeoutMs + randomMs(timeoutMs);
     }
 
-    /** Gives a primary, or a candidate with this node's vote, the usual time to send a heartbeat. */
+    /** The time until the election timer expires, if that is before the next tick. The caller then adds a tick. */
+    synchronized OptionalLong expiresSoonMs() {
+        long leftMs = timerStartMs + timerLengthMs - clock.nowMs();
+        return leftMs > 0 && leftMs < tickMs() ? OptionalLong.of(leftMs) : OptionalLong.empty();
+    }
+
+    /** Gives a candidate with this node's vote, or an unknown successor, the usual time to send a heartbeat. */
     synchronized void restartTimer() {
         restartTimer(usualWaitMs());
     }
@@ -285,41 +367,42 @@ final class ElectionRules {
     }
 
     /**
-     * Decides whether the primary is suspected of having ended: it has been silent for half the election time-out. A
-     * live primary sends at least two heartbeats in that time.
+     * Starts a probe of the primary, unless one is under way. Raft has no probe: it waits for the whole time-out, even if
+     * the primary's machine could tell that the process has ended. A probe only hastens a pre-vote, so no guarantee depends on it.
      *
-     * @return the epoch of that primary; empty without a suspicion
-     */
-    private Optional<Epoch> suspectedPrimary() {
-        boolean isSilent = heartbeatMs.isPresent() && clock.nowMs() - heartbeatMs.getAsLong() >= timeoutMs / 2;
-        return isSilent ? Optional.ofNullable(followed) : Optional.empty();
-    }
-
-    /**
-     * Starts a probe of a suspected primary, unless one is under way. Raft has no probe: it waits for the whole
-     * time-out, even if the primary's machine could tell that the process has ended.
+     * <p>A live primary sends at least one heartbeat in half the election time-out, so that much silence is always a reason.
      *
-     * @return the epoch of the primary that the caller must probe, and pass to {@link #probeEnded}; else empty
+     * @return what the caller must probe, and pass to {@link #probeEnded}; else empty
      */
-    synchronized Optional<Epoch> startProbe() {
-        Optional<Epoch> suspected = isProbing ? Optional.empty() : suspectedPrimary();
-        isProbing = isProbing || suspected.isPresent();
-        return suspected;
+    synchronized Optional<Probe> startProbe(Suspicion suspicion) {
+        if (isProbing || followed == null || heartbeatMs.isEmpty()) {
+            return Optional.empty();
+        }
+        refusedProbes = followed.equals(probedEpoch) ? refusedProbes : 0;
+        probedEpoch = followed;
+        boolean isSilent = clock.nowMs() - heartbeatMs.getAsLong() >= timeoutMs / 2;
+        isProbing =
+                isSilent || suspicion != Suspicion.TICK && settings.isAutomatic() && refusedProbes < MAX_REFUSED_PROBES;
+        return isProbing ? Optional.of(new Probe(followed, heartbeats, suspicion)) : Optional.empty();
     }
 
     /**
      * Shortens the election timer if the primary has refused the connection: its process has ended. Any other result is
-     * inconclusive, because a busy primary does not answer either. A newer heartbeat outweighs the refusal.
+     * inconclusive, because a busy primary does not answer either. A newer heartbeat outweighs the refusal. A node that
+     * has been asked for a pre-vote lets that candidate go first.
      *
      * @return the time until the shortened timer expires; empty if the timer is unchanged
      */
-    synchronized OptionalLong probeEnded(Epoch probed, boolean isConnectionRefused) {
+    synchronized OptionalLong probeEnded(Probe probe, boolean isConnectionRefused) {
         isProbing = false;
-        if (!isConnectionRefused || !suspectedPrimary().equals(Optional.of(probed))) {
+        refusedProbes = isConnectionRefused ? refusedProbes + 1 : 0;
+        if (!isConnectionRefused
+                || heartbeats != probe.heartbeats()
+                || !probe.epoch().equals(followed)) {
             return OptionalLong.empty();
         }
         heartbeatMs = OptionalLong.empty(); // this node grants pre-votes from now on
-        restartTimer(turnMs(tickMs()));
+        restartTimer(turnMs() + (probe.suspicion() == Suspicion.PRE_VOTE ? tickMs() : 0));
         return OptionalLong.of(timerLengthMs);
     }
 
@@ -365,6 +448,14 @@ final class ElectionRules {
         return settings.isFixed() ? preVoteWon(next) : new RequestPreVotes(next);
     }
 
+    /** The last heartbeat may have reached another member a moment later. So the first refusal for a primary is not final. */
+    private void askAgainIfTooEarly() {
+        if (preVote != null && mayAskAgain && preVote.hasMetPrimary()) {
+            mayAskAgain = false;
+            preVote = null;
+        }
+    }
+
     /**
      * Decides about the pre-vote request of another node. Reads no field that changes, and so takes no lock.
      *
@@ -390,6 +481,19 @@ final class ElectionRules {
         if (settings.isAutomatic() && position.isComplete() && position.isFurtherThan(positionOf(request, own))) {
             throw refusal(Reason.FURTHER, "This node's log is more up to date than the candidate's", own, position);
         }
+    }
+
+    /**
+     * This node has refused a pre-vote because its own log is further, so it is this node's turn.
+     *
+     * <p>Example: A is further than B, and its timer expires first. B refuses, because its last heartbeat came a moment
+     * later. Then B asks, and A refuses. Without this rule both would wait for the end of their pre-votes.
+     */
+    synchronized void outranksCandidate() {
+        if (preVote != null && preVote.hasMetPrimary()) {
+            preVote = null;
+        }
+        restartTimer(0);
     }
 
     private static LogPosition positionOf(PreVoteRequest request, Identity own) {
@@ -423,7 +527,8 @@ final class ElectionRules {
         if (!isLate) {
             return WAIT;
         }
-        restartTimer(turnMs(timeoutMs));
+        restartTimer(randomMs(timeoutMs));
+        lacksMajority = !counted.hasReachedMajority();
         learn(counted.epoch());
         return end(counted) ? new ReportLostPreVote(counted) : WAIT;
     }
@@ -475,6 +580,7 @@ final class ElectionRules {
         preVote = null; // of an election that starts without one; won later, it would start a second election
         election = next;
         startedMs = clock.nowMs();
+        voted();
     }
 
     synchronized boolean isCandidate() {
@@ -497,6 +603,12 @@ final class ElectionRules {
     synchronized void votedForAnother() {
         forgetPrimary();
         preVote = null;
+        voted();
+    }
+
+    private void voted() {
+        votedMs = clock.nowMs();
+        lacksMajority = false;
     }
 
     // --- 7. The candidate wins, another node wins, or no node wins
@@ -509,6 +621,8 @@ final class ElectionRules {
      */
     synchronized boolean electionWon(Election won) {
         forgetPrimary();
+        hasLost = false;
+        ledMs = clock.nowMs();
         return end(won);
     }
 
@@ -522,6 +636,7 @@ final class ElectionRules {
         boolean wasCandidate = giveUpBelow(currentEpoch.number() + 1);
         preVote = null;
         recordHeartbeat(currentEpoch);
+        restartTimer(timeoutMs + turnMs());
         return wasCandidate;
     }
 
@@ -533,10 +648,18 @@ final class ElectionRules {
         return !settings.isFixed() && !step.election().isDecided() && clock.nowMs() - step.startedMs() >= 2 * timeoutMs;
     }
 
-    /** This node has lost. Rivals spread their next attempts over two election time-outs, to avoid another split vote. */
+    /**
+     * This node has lost. Rivals try again in their turns, after a tick in which a winner can make itself known. After
+     * another loss they spread their attempts over two election time-outs, to avoid further split votes.
+     */
     synchronized void electionLost(Election lost) {
         end(lost);
-        restartTimer(turnMs((settings.isFixed() ? 1 : 2) * timeoutMs));
+        if (settings.isFixed() || hasLost) {
+            restartTimer(randomMs((settings.isFixed() ? 1 : 2) * timeoutMs));
+        } else {
+            restartTimer(tickMs() + turnMs());
+        }
+        hasLost = true;
     }
 
     /** @return whether this call has ended the election */
@@ -561,7 +684,21 @@ final class ElectionRules {
 
     /** This node is the primary at this tick. After its epoch, another node has one time-out to start the next one. */
     synchronized void leads() {
+        long nowMs = clock.nowMs();
+        if (nowMs - ledMs >= timeoutMs) {
+            inDoubtUntilMs = nowMs + 2 * tickMs();
+        }
+        ledMs = nowMs;
         restartTimer(timeoutMs);
+    }
+
+    /**
+     * Returns whether this primary comes back from a pause in which the others could elect a successor. Its next calls tell.
+     * Until then it takes no append, whose outcome would be unknown. Takes no lock.
+     */
+    boolean mayBeDeposed() {
+        long nowMs = clock.nowMs();
+        return settings.isAutomatic() && (nowMs - ledMs >= timeoutMs || nowMs < inDoubtUntilMs);
     }
 
     /**
@@ -603,13 +740,22 @@ final class ElectionRules {
         isStopping = true;
     }
 
-    // --- times without a primary, for operators and readiness; no rule depends on them
+    // --- times without a primary, for operators, readiness and held appends; no rule depends on them
 
     /** The time since this or another node was last known to be the primary; empty if never in this process. */
     synchronized OptionalLong withoutPrimaryMs() {
         return lastPrimaryMs.isPresent()
                 ? OptionalLong.of(clock.nowMs() - lastPrimaryMs.getAsLong())
                 : OptionalLong.empty();
+    }
+
+    /** Returns whether a node without a primary has reason to think that there will be one in a moment. */
+    synchronized boolean expectsPrimary() {
+        long nowMs = clock.nowMs();
+        return nowMs - votedMs < 2 * timeoutMs
+                || settings.isAutomatic()
+                        && !lacksMajority
+                        && nowMs - lastPrimaryMs.orElse(processStartMs) < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
     }
 
     /** Another node has answered that it has a primary, or is the primary. */

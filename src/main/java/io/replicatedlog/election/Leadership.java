@@ -9,6 +9,7 @@ import io.replicatedlog.election.ElectionRules.RequestPreVotes;
 import io.replicatedlog.election.ElectionRules.StartElection;
 import io.replicatedlog.election.ElectionRules.StartPreVote;
 import io.replicatedlog.election.ElectionRules.Step;
+import io.replicatedlog.election.ElectionRules.Suspicion;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -38,9 +39,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
@@ -62,6 +65,9 @@ public final class Leadership implements Replica.Listener {
     private static final long WARNING_GRACE_MS = 60_000;
     private static final long MAX_WARNING_PAUSE_MS = 5 * 60_000;
 
+    /** A probe may first use kept connections, which the end of the primary has closed. Only a new one is refused. */
+    private static final int CALLS_OF_PROBE = 4;
+
     private final Settings settings;
     private final Parts parts;
     private final Environment environment;
@@ -77,6 +83,9 @@ public final class Leadership implements Replica.Listener {
 
     /** A node that refuses entries loses its primary with each long backoff of that primary. */
     private final RetryPause lostPrimaryWarnings;
+
+    /** Completes at the end of the last probe of the primary. */
+    private volatile CompletableFuture<Void> probing = CompletableFuture.completedFuture(null);
 
     /** Entries that may have been lost when this node last became the primary; empty if there are none. */
     private volatile Optional<String> risk = Optional.empty();
@@ -152,7 +161,12 @@ public final class Leadership implements Replica.Listener {
         membership =
                 new Membership(settings.self(), settings.configured(), parts, environment, 2 * settings.timeoutMs());
         rules = new ElectionRules(
-                settings, membership::members, parts.permission()::answers, environment.clock(), environment.random());
+                settings,
+                membership::members,
+                () -> parts.identity().load().primary(),
+                parts.permission()::answers,
+                environment.clock(),
+                environment.random());
         report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
         transfer = new LeadershipTransfer(parts, environment, this::primary, 2 * settings.timeoutMs());
         reachability = new Reachability(this, settings, parts, environment);
@@ -204,11 +218,16 @@ public final class Leadership implements Replica.Listener {
     }
 
     private void tickAsSecondary(Optional<String> unhealthy) {
-        probePrimary();
+        probePrimary(Suspicion.TICK);
         logLostPrimary();
         recordPrimary();
         membership.recordChanges();
         run(rules.next(unhealthy.isEmpty()));
+        rules.expiresSoonMs().ifPresent(this::tickAfter);
+    }
+
+    private void tickAfter(long waitMs) {
+        environment.scheduler().after(waitMs, this::tick);
     }
 
     /**
@@ -254,25 +273,41 @@ public final class Leadership implements Replica.Listener {
             LOG.fine(() -> "Election cancelled: " + batch.primary() + " is the primary");
         }
         membership.compareWithConfiguration();
-        rules.restartTimer();
         membership.showSecondary("this node is a secondary of " + batch.primary());
         recordPrimary();
     }
 
-    /** Calls the primary if the rules suspect that it has ended. Any thread may call this at any time. */
-    private void probePrimary() {
-        Optional<URI> url = parts.identity().load().primary();
-        Optional<Epoch> suspected = url.isPresent() ? rules.startProbe() : Optional.empty();
-        suspected.ifPresent(currentEpoch -> environment
-                .executor()
-                .execute(() -> Failure.staged(() ->
-                                parts.peers().apply(new Member(url.get())).requestPreVote(membership.introduction()))
-                        .whenComplete((position, failure) -> probeEnded(currentEpoch, failure))));
+    /** The primary has refused or closed a connection. Any thread may call this at any time. */
+    public void suspectPrimary() {
+        probePrimary(Suspicion.CONNECTION);
     }
 
-    private void probeEnded(Epoch probed, Throwable failure) {
-        rules.probeEnded(probed, failure != null && Failure.isRefusedConnection(failure))
-                .ifPresent(waitMs -> environment.scheduler().after(waitMs, this::tick));
+    /** Calls the primary if the rules suspect that it has ended. */
+    private void probePrimary(Suspicion suspicion) {
+        Optional<Member> primary = parts.identity().load().primary().map(Member::new);
+        primary.flatMap(any -> rules.startProbe(suspicion)).ifPresent(probe -> {
+            CompletableFuture<Void> ended = new CompletableFuture<>();
+            probing = ended;
+            call(primary.get(), CALLS_OF_PROBE, isRefused -> {
+                rules.probeEnded(probe, isRefused).ifPresent(this::tickAfter);
+                ended.complete(null);
+            });
+        });
+    }
+
+    /** @param ended receives whether the connection was refused */
+    private void call(Member primary, int calls, Consumer<Boolean> ended) {
+        environment
+                .executor()
+                .execute(() -> Failure.staged(
+                                () -> parts.peers().apply(primary).requestPreVote(membership.introduction()))
+                        .whenComplete((position, failure) -> {
+                            if (failure != null && calls > 1 && Failure.isClosedConnection(failure)) {
+                                call(primary, calls - 1, ended);
+                            } else {
+                                ended.accept(failure != null && Failure.isRefusedConnection(failure));
+                            }
+                        }));
     }
 
     private void logLostPrimary() {
@@ -286,16 +321,36 @@ public final class Leadership implements Replica.Listener {
     }
 
     /**
-     * Answers a pre-vote request. Stores nothing.
+     * Answers a pre-vote request. Stores nothing. The candidate may be the first to know that the primary has ended, so
+     * this node probes before it refuses. It waits at most one tick for that.
      *
-     * @return the position of this node's log
-     * @throws ReplicationRefusedException if this node would not vote for the candidate
+     * @return the position of this node's log; fails with a {@link ReplicationRefusedException} if this node would not vote
+     *     for the candidate
      */
-    public LogPosition answerPreVote(PreVoteRequest request) {
+    public CompletionStage<LogPosition> receivePreVote(PreVoteRequest request) {
+        probePrimary(Suspicion.PRE_VOTE);
+        CompletableFuture<Void> probed = probing.copy();
+        if (!probed.isDone() && rules.receivesHeartbeats()) {
+            environment.scheduler().after(rules.tickMs(), () -> probed.complete(null));
+        } else {
+            probed.complete(null);
+        }
+        return probed.thenApply(ended -> answerPreVote(request));
+    }
+
+    LogPosition answerPreVote(PreVoteRequest request) {
         Identity own = parts.identity().load();
         LogPosition position = parts.replica().position();
         Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
-        rules.checkPreVote(request, own, position, requireCandidate, hasPrimary());
+        try {
+            rules.checkPreVote(request, own, position, requireCandidate, hasPrimary());
+        } catch (ReplicationRefusedException e) {
+            if (e.reason() == Reason.FURTHER && role() == Role.SECONDARY) {
+                rules.outranksCandidate();
+                tickAfter(0);
+            }
+            throw e;
+        }
         return position;
     }
 
@@ -586,6 +641,16 @@ public final class Leadership implements Replica.Listener {
         return parts.primaryLog().isEstablished()
                 ? !parts.readOnlyMode().isFor(Cause.QUORUM)
                 : rules.receivesHeartbeats();
+    }
+
+    /** Returns whether an append that has found no primary may find one in a moment. */
+    public boolean expectsPrimary() {
+        return hasPrimary() || rules.expectsPrimary();
+    }
+
+    /** @see ElectionRules#mayBeDeposed */
+    public boolean mayBeDeposed() {
+        return rules.mayBeDeposed();
     }
 
     /** The time for which neither a heartbeat nor an answer has shown a primary to this process. */

@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
@@ -51,6 +52,9 @@ final class PreVote {
     /** The highest epoch in the answers. */
     private long epoch;
 
+    /** The number of members that have granted or refused the pre-vote. */
+    private int answers;
+
     /** Set once a member has answered that it has a primary. */
     private boolean hasPrimary;
 
@@ -89,6 +93,7 @@ final class PreVote {
 
     private synchronized void answered(Member member, LogPosition position, Throwable failure) {
         if (failure == null) {
+            answers++;
             granted.put(member, position);
             epoch = Math.max(epoch, position.epoch());
             return;
@@ -96,12 +101,23 @@ final class PreVote {
         Throwable cause = Failure.unwrap(failure);
         refusals.put(member, Failure.describe(cause));
         if (cause instanceof ReplicationRefusedException refusal) {
+            answers++;
             epoch = Math.max(epoch, refusal.epoch());
             hasPrimary = hasPrimary || refusal.reason() == Reason.LED;
             refusal.currentEpoch()
                     .filter(any -> refusal.reason() == Reason.FOREIGN_LOG)
                     .ifPresent(other -> foreignLogs.put(member, other.logId()));
         }
+    }
+
+    /** Returns whether a member has answered that it has a primary. */
+    synchronized boolean hasMetPrimary() {
+        return hasPrimary;
+    }
+
+    /** Returns whether a majority of the members is there, whatever they have answered. */
+    synchronized boolean hasReachedMajority() {
+        return 1 + answers >= Quorum.majority(voters.members().list().size());
     }
 
     /** The highest epoch in the answers; 0 for none. */

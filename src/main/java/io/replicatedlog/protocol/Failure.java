@@ -74,6 +74,11 @@ public final class Failure {
         return rootOf(failure) instanceof ConnectException;
     }
 
+    /** Returns whether the other side has ended a connection that was open. */
+    public static boolean isClosedConnection(Throwable failure) {
+        return rootOf(failure) instanceof IOException && !isRefusedConnection(failure) && !isTimeout(failure);
+    }
+
     /** The innermost cause. */
     public static Throwable rootOf(Throwable failure) {
         Throwable root = failure;

@@ -77,7 +77,7 @@ public final class NodeConfigReader {
         // A node that receives the list of members later cannot check numbers against it yet.
         int most = members.isEmpty() ? Integer.MAX_VALUE : members.size();
         StorageConfig storage = storage();
-        int electionTimeoutMs = number("replicatedlog.election-timeout-ms", 1_500, 50, 600_000);
+        int electionTimeoutMs = number("replicatedlog.election-timeout-ms", 1_000, 50, 600_000);
         return new NodeConfig(
                 url,
                 members,
@@ -211,7 +211,7 @@ public final class NodeConfigReader {
      */
     private int idleProbeMs(int electionTimeoutMs) {
         String property = "replicatedlog.idle-probe-ms";
-        int configured = number(property, Math.max(10, electionTimeoutMs / 4), 10, electionTimeoutMs);
+        int configured = number(property, Math.max(10, electionTimeoutMs / 4), 10, Math.max(1_500, electionTimeoutMs));
         int most = Math.max(10, (int) (electionTimeoutMs * 3L / 8));
         return atMost(most, property, configured, "replicatedlog.election-timeout-ms=" + electionTimeoutMs);
     }

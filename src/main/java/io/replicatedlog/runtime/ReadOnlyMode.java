@@ -41,6 +41,11 @@ public class ReadOnlyMode {
         return reasons.of(cause).isPresent();
     }
 
+    /** Returns whether appends are refused for another reason than a change of the primary. */
+    public boolean isLasting() {
+        return isFor(Cause.STORAGE) || isFor(Cause.DISK) || isFor(Cause.QUORUM) && !isFor(Cause.RECOVERY);
+    }
+
     /**
      * Activates a cause: appends are refused.
      *

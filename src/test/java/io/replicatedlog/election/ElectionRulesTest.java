@@ -227,6 +227,31 @@ class ElectionRulesTest {
     }
 
     @Test
+    void shouldAskOnceMoreIfAnotherMemberStillHasThePrimary() {
+        node.receivesHeartbeat(3, LAST_EPOCH + 1);
+        node.passes(TIMEOUT_MS + TIMEOUT_MS / 8);
+        assertThat(node.preVotes()).isEqualTo(1);
+
+        for (int refusals = 0; refusals < 2; refusals++) {
+            node.second.refusesPreVote(Reason.LED, LAST_EPOCH + 1);
+            node.passes(TIMEOUT_MS / 8);
+        }
+
+        assertThat(node.preVotes()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldAskAgainAtOnceAfterItHasOutrankedACandidate() {
+        node.startsPreVote();
+        node.second.refusesPreVote(Reason.LED, LAST_EPOCH);
+
+        assertThat(refusal(holds(2, LAST_EPOCH, 1))).contains(Reason.FURTHER);
+        node.passes(0);
+
+        assertThat(node.preVotes()).isEqualTo(2);
+    }
+
+    @Test
     void shouldRefuseACandidateOfAnotherLog() {
         assertThat(refusal(holdsOf(OTHER_LOG, 3, LAST_EPOCH + 1, 9))).contains(Reason.FOREIGN_LOG);
     }

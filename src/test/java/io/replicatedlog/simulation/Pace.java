@@ -16,7 +16,7 @@ record Pace(
         int diskTimeoutMs) {
 
     /** As a real node with its default settings. */
-    static final Pace REAL = new Pace(1_500, 500, 50, 2_000, 1_000, 5_000, 1_000, 5_000);
+    static final Pace REAL = new Pace(1_000, 500, 50, 2_000, 1_000, 5_000, 1_000, 5_000);
 
     /** So fast that a few seconds have many elections. */
     static Pace hurried(Kind kind) {

@@ -101,7 +101,7 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<LogPosition> requestPreVote(PreVoteRequest request) {
-        return call(() -> called.process().leadership().answerPreVote(request), false);
+        return wire.call(() -> called.process().leadership().receivePreVote(request), false);
     }
 
     @Override

@@ -24,6 +24,7 @@ final class Wire {
     private long answersLostUntilMs;
 
     private boolean isBlocked;
+    private boolean isRefusing;
 
     Wire(Run run, Machine caller, Machine called) {
         this.run = run;
@@ -47,6 +48,11 @@ final class Wire {
         isBlocked = isOn;
     }
 
+    /** Refuses all connections until further notice, as a firewall may. */
+    void refuse() {
+        isRefusing = true;
+    }
+
     /**
      * Calls the other machine. The request may arrive late, twice or never. The first result completes the call, unless
      * the process of the caller has ended.
@@ -58,7 +64,7 @@ final class Wire {
         CompletableFuture<T> answer = new CompletableFuture<>();
         int sender = caller.incarnation();
         int receiver = called.incarnation();
-        if (!called.isUp() && run.time.nowMs() >= Math.max(requestsLostUntilMs, answersLostUntilMs)) {
+        if ((isRefusing || !called.isUp()) && run.time.nowMs() >= Math.max(requestsLostUntilMs, answersLostUntilMs)) {
             run.time.after(
                     latency(),
                     () -> caller.execute(sender, () -> fail(answer, new ConnectException("Connection refused"))));

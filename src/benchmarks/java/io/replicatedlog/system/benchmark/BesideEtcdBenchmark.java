@@ -1,7 +1,6 @@
 package io.replicatedlog.system.benchmark;
 
 import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.Appended;
@@ -39,7 +38,7 @@ class BesideEtcdBenchmark {
     private static final int WARM_ROUNDS = Integer.getInteger("peers.warm", 5);
     private static final int ROUNDS = Integer.getInteger("peers.rounds", 5);
     private static final int THREADS = 64;
-    private static final int EVENTS = 20 * SECONDS;
+    private static final int EVENTS = 2 * SECONDS;
     private static final String MESSAGE = "x".repeat(100);
 
     private final AtomicLong numbers = new AtomicLong();
@@ -150,14 +149,7 @@ class BesideEtcdBenchmark {
                 .build();
         String body = "{\"message\":\"" + MESSAGE + "\"}";
         return EventDelay.medianMs(
-                follow,
-                MESSAGE,
-                () -> assertThat(cluster.primary()
-                                .client()
-                                .post("/api/v1/append", body)
-                                .status())
-                        .isEqualTo(200),
-                EVENTS);
+                follow, MESSAGE, () -> EventDelay.post(cluster.primary().url() + "/api/v1/append", body), EVENTS);
     }
 
     private void measure(Row row) throws Exception {

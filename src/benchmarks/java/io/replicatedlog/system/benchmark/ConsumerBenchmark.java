@@ -5,14 +5,19 @@ import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Pause;
+import io.replicatedlog.system.fixture.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +26,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +35,7 @@ class ConsumerBenchmark {
 
     private static final int SAMPLES = Integer.getInteger("bench.samples", 1_000);
     private static final int ENTRIES = Integer.getInteger("bench.entries", 2_000_000);
+    private static final int BACKLOG = Integer.getInteger("bench.backlog", 10_000_000);
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 5);
 
     /** Together more than the heap of a {@link ConsumerProcess}. */
@@ -59,14 +66,79 @@ class ConsumerBenchmark {
             reader = one;
             measureCatchingUp("small", ENTRIES, 100, ROUNDS);
             measureCatchingUp("large", LARGE_ENTRIES, 1_000_000, 1);
-            measureDelay();
+            LogConsumer quiet = consume("quiet");
+            measureDelay("quiet", "the handler");
+            quiet.close();
             measureCleanStop();
             measureKill();
-            measureIdle();
         }
     }
 
-    private void measureCatchingUp(String stream, int entries, int bytes, int rounds) throws Exception {
+    /** The service answers at once, and checks the order. */
+    @Test
+    void shouldMeasureTheCommand() throws Exception {
+        AtomicLong posts = new AtomicLong();
+        AtomicLong gaps = new AtomicLong();
+        AtomicLong lastOffset = new AtomicLong(-1);
+        HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        service.createContext("/", exchange -> {
+            long offset = Long.parseLong(exchange.getRequestHeaders().getFirst("ce-offset"));
+            if (exchange.getRequestHeaders().getFirst("ce-subject").equals("posted")) {
+                arrivalsNs.add(System.nanoTime());
+            } else {
+                long before = lastOffset.getAndSet(offset);
+                gaps.addAndGet(before < 0 || offset == before + 1 ? 0 : 1);
+                posts.incrementAndGet();
+            }
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        service.start();
+        String url = "http://127.0.0.1:" + service.getAddress().getPort();
+        try (LibertyCluster cluster = LibertyCluster.start("bench-consume", 2, Map.of("JVM_ARGS", ""));
+                LogClient all = LogClient.of(cluster.primary().url())) {
+            secondary = cluster.secondary(1).url();
+            writer = all;
+            reader = all;
+            fill("backlog", BACKLOG, 100);
+            try (Program command = post("backlog", url)) {
+                for (int round = 0; round < ROUNDS; round++) {
+                    long before = posts.get();
+                    Pause.ofMs(8_000);
+                    say("consume --post, a backlog of %d entries: %d/s", BACKLOG, (posts.get() - before) / 8);
+                }
+                assertThat(gaps).as("gaps and repeats").hasValue(0);
+                assertThat(command.printed()).doesNotContain("OutOfMemory");
+            }
+            try (Program command = post("posted", url)) {
+                measureDelay("posted", "the request of --post");
+                assertThat(command.printed()).doesNotContain("OutOfMemory");
+            }
+            measureIdle();
+        } finally {
+            service.stop(0);
+        }
+    }
+
+    private Program post(String stream, String url) {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        return new Program(
+                        java,
+                        "-Xmx128m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-jar",
+                        "target/replicated-log.jar",
+                        "consume",
+                        stream,
+                        stream,
+                        "--post",
+                        url)
+                .with("REPLICATEDLOG_URL", secondary)
+                .start();
+    }
+
+    private void fill(String stream, int entries, int bytes) {
         String message = "x".repeat(bytes);
         for (int i = 1; i < entries; i++) {
             join(writer.ready());
@@ -74,6 +146,10 @@ class ConsumerBenchmark {
         }
         join(writer.ready());
         join(writer.stream(stream).append(message));
+    }
+
+    private void measureCatchingUp(String stream, int entries, int bytes, int rounds) throws Exception {
+        fill(stream, entries, bytes);
         Process process = ConsumerProcess.start(secondary, stream, entries, rounds);
         try (BufferedReader lines = process.inputReader()) {
             lines.lines().forEach(line -> say("consumer catches up, %d entries of %d B: %s", entries, bytes, line));
@@ -83,16 +159,14 @@ class ConsumerBenchmark {
         }
     }
 
-    private void measureDelay() throws InterruptedException {
-        LogConsumer consumer = consume("quiet");
+    private void measureDelay(String stream, String target) throws InterruptedException {
         double[] ms = new double[SAMPLES];
         for (int i = -SAMPLES; i < SAMPLES; i++) { // the first half warms up
             Pause.ofMs(i < 0 ? 1 : QUIET_MS);
-            ms[Math.max(0, i)] = appendAndAwaitMs("quiet", System.nanoTime());
+            ms[Math.max(0, i)] = appendAndAwaitMs(stream, System.nanoTime());
         }
-        consumer.close();
         Arrays.sort(ms);
-        say("consumer, from an append to the handler: p50 %.1f ms, p99 %.1f ms", median(ms), ms[SAMPLES * 99 / 100]);
+        say("consumer, from an append to %s: p50 %.1f ms, p99 %.1f ms", target, median(ms), ms[SAMPLES * 99 / 100]);
     }
 
     private void measureCleanStop() throws InterruptedException {

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -36,22 +35,6 @@ final class EtcdCluster implements AutoCloseable {
         directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "etcd");
         for (int node = 0; node < NODES; node++) {
             processes.add(start(node, "new"));
-        }
-    }
-
-    /** The times from SIGKILL of the leader until the next successful put; empty if etcd is not installed. */
-    static Optional<List<Duration>> measure(int times) {
-        if (!Command.succeeds("which", "etcd")) {
-            return Optional.empty();
-        }
-        try (EtcdCluster cluster = new EtcdCluster()) {
-            List<Duration> gaps = new ArrayList<>();
-            for (int i = 0; i < times; i++) {
-                gaps.add(cluster.killLeader());
-            }
-            return Optional.of(gaps);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -114,7 +97,8 @@ final class EtcdCluster implements AutoCloseable {
                         URI.create(client((leader + (isAtLeader ? 0 : 1)) % NODES) + "/v3/watch"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"create_request\":{\"key\":\"eA==\"}}"))
                 .build();
-        return EventDelay.medianMs(watch, "\"events\"", () -> post(leader, "/v3/kv/put", PUT), samples);
+        return EventDelay.medianMs(
+                watch, "\"events\"", () -> EventDelay.post(client(leader) + "/v3/kv/put", PUT), samples);
     }
 
     List<Long> pids() {
@@ -128,17 +112,25 @@ final class EtcdCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** @return the time from SIGKILL of the leader until the next successful put */
-    Duration killLeader() throws IOException {
+    /**
+     * A put that a follower has passed to the lost leader is never answered, so the client waits only briefly for each.
+     *
+     * @param signal {@code KILL} or {@code STOP}
+     * @return the time from that signal to the leader until the next successful put
+     */
+    Duration loseLeader(String signal) throws IOException {
         awaitPuts();
+        Pause.ofMs(1_000);
         int leader = leader();
+        Process lost = processes.get(leader);
+        LogClient follower = new LogClient(client((leader + 1) % NODES), Duration.ofMillis(50));
         long startedAt = System.nanoTime();
-        Process killed = processes.get(leader).destroyForcibly();
-        for (int i = 0; !put((leader + 1 + i % 2) % NODES); i++) {
-            Pause.ofMs(10);
+        Command.run("kill", "-" + signal, Long.toString(lost.pid()));
+        while (!put(follower)) {
+            Pause.ofMs(1);
         }
         Duration gap = Duration.ofNanos(System.nanoTime() - startedAt);
-        killed.onExit().join();
+        lost.destroyForcibly().onExit().join();
         processes.set(leader, start(leader, "existing"));
         return gap;
     }
@@ -151,8 +143,12 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     private static boolean put(int node) {
+        return put(new LogClient(client(node), Duration.ofSeconds(2)));
+    }
+
+    private static boolean put(LogClient node) {
         try {
-            return post(node, "/v3/kv/put", PUT).status() == 200;
+            return node.post("/v3/kv/put", PUT).status() == 200;
         } catch (UncheckedIOException e) {
             return false;
         }

@@ -9,6 +9,9 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -20,7 +23,8 @@ import java.util.concurrent.TimeUnit;
 /** Measures the time from the start of a write to a quiet system until a reader has it. */
 final class EventDelay {
 
-    private static final int QUIET_MS = 20;
+    private static final int QUIET_MS = 500;
+    private static final int WARM_UP = 100;
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -41,19 +45,35 @@ final class EventDelay {
                             .filter(line -> line.contains(mark))
                             .forEach(line -> arrivals.add(System.nanoTime())),
                     task -> new Thread(task).start());
-            for (int i = 0; i < samples; i++) {
-                Pause.ofMs(QUIET_MS);
+            for (int i = -WARM_UP; i < samples; i++) {
+                Pause.ofMs(i < 0 ? 5 : QUIET_MS);
                 long startNs = System.nanoTime();
                 write.run();
                 Long arrivedNs = arrivals.poll(10, TimeUnit.SECONDS);
                 assertThat(arrivedNs).as("the time of the event").isGreaterThan(startNs);
-                ms[i] = (arrivedNs - startNs) / 1e6;
+                ms[Math.max(0, i)] = (arrivedNs - startNs) / 1e6;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError(e);
         }
         return median(ms);
+    }
+
+    /** Posts on a new connection, as curl does. */
+    static void post(String url, String json) {
+        URI target = URI.create(url);
+        try (Socket socket = new Socket(target.getHost(), target.getPort())) {
+            socket.getOutputStream()
+                    .write(("POST " + target.getPath()
+                                    + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+                                    + "Content-Length: " + json.length() + "\r\n\r\n" + json)
+                            .getBytes(UTF_8));
+            assertThat(new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)).readLine())
+                    .startsWith("HTTP/1.1 200");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static InputStream open(HttpRequest follow) throws IOException, InterruptedException {

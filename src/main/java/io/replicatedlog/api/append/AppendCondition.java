@@ -54,6 +54,11 @@ public record AppendCondition(String key, OptionalLong since, Set<Long> expected
         return values == null || values.isEmpty() ? "" : key(values);
     }
 
+    /** @param committed before the first attempt; the client's own offset is older, and stays */
+    AppendCondition repeated(long committed) {
+        return new AppendCondition(key, OptionalLong.of(since.orElse(committed)), expectedEnds, logId);
+    }
+
     AppendCondition in(Optional<UUID> expectedLog) {
         return new AppendCondition(key, since, expectedEnds, expectedLog);
     }

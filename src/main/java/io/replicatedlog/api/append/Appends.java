@@ -7,13 +7,20 @@ import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.runtime.ReadOnlyMode;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
@@ -43,6 +50,45 @@ public class Appends {
     @Inject
     private WaitingClients clients;
 
+    @Inject
+    private ReadOnlyMode readOnlyMode;
+
+    @Inject
+    private NodeThreads threads;
+
+    @Inject
+    private Shutdown shutdown;
+
+    private HeldAppends held;
+
+    @PostConstruct
+    void open() {
+        HeldAppends.Node self = new HeldAppends.Node() {
+            @Override
+            public CompletionStage<AppendResult> attempt(Submission submission) {
+                return storeOrForward(submission);
+            }
+
+            @Override
+            public boolean knowsPrimary() {
+                return node.leadership().primary().isPresent();
+            }
+
+            @Override
+            public boolean expectsPrimary() {
+                return node.leadership().expectsPrimary();
+            }
+
+            @Override
+            public long committed() {
+                return node.storage().committed().get();
+            }
+        };
+        long maxBytes = Runtime.getRuntime().maxMemory() / 8;
+        held = new HeldAppends(
+                self, config.bounds().maxForwarded(), maxBytes, threads.answers(), Clock.SYSTEM, shutdown);
+    }
+
     /** Reads a request's body, and decodes it. */
     interface Decoding {
         CompletionStage<Submission> start() throws IOException;
@@ -64,11 +110,19 @@ public class Appends {
     }
 
     /**
-     * Stores the appends if this node is the primary, and forwards them otherwise.
+     * Stores the appends if this node is the primary, and forwards them otherwise. During a fail-over, the node that the
+     * client has called holds them.
      *
      * @return never completes exceptionally
      */
     public CompletionStage<AppendResult> submit(Submission submission) {
+        return submission.sender().isForwarded()
+                ? storeOrForward(submission)
+                : held.submit(submission, node.primaryLog().currentEpoch().isPresent());
+    }
+
+    private CompletionStage<AppendResult> storeOrForward(Submission submission) {
+        Rights rights = submission.sender().permit().rights();
         return Failure.staged(() -> {
                     submission.sender().permit().requireUnrevoked(); // a body can take a minute
                     Optional<Members> members = node.primaryLog().members(); // empty unless this node is the primary
@@ -76,7 +130,7 @@ public class Appends {
                             ? store(submission, members.get().list().size())
                             : secondary.forward(submission);
                 })
-                .exceptionally(AppendResult::failed);
+                .exceptionally(failure -> failed(failure, rights));
     }
 
     /**
@@ -96,6 +150,12 @@ public class Appends {
                 .toList();
         if (!submission.hasIndependentAppends() && items.get(0).isRefused()) {
             throw items.get(0).refusal();
+        }
+
+        if (nodes > 1 && node.leadership().mayBeDeposed()) {
+            throw new RequestRefusedException(
+                    Reason.READ_ONLY,
+                    "The primary comes back from a pause, and may have a successor; try again in a moment");
         }
 
         // Write the entries, on this thread. The intake then starts their replication and forces the disk.
@@ -127,8 +187,14 @@ public class Appends {
         return results;
     }
 
-    /** A limited token learns where a stream ends only if it may read that stream. */
-    private static AppendResult failed(Throwable failure, Rights rights) {
+    private AppendResult failed(Throwable failure, Rights rights) {
+        if (Failure.unwrap(failure) instanceof RequestRefusedException refused
+                && refused.reason() == Reason.READ_ONLY
+                && !readOnlyMode.isLasting()) {
+            return new AppendResult.Failed(
+                    ProblemMapper.problem(refused).with(HeldAppends.CAUSE, HeldAppends.FAIL_OVER));
+        }
+        // A limited token learns where a stream ends only if it may read that stream.
         if (failure instanceof StreamMovedException moved
                 && !rights.has(Rights.WRITER)
                 && !rights.reads(moved.stream())) {

@@ -5,6 +5,7 @@ import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
+import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,23 @@ import java.util.function.Supplier;
  *
  * @param items exactly one, unless {@code hasIndependentAppends}
  * @param hasIndependentAppends whether each append gets a result of its own, as in {@code /api/v1/appends}
+ * @param isPatient whether the sender may never repeat the request. It is then held also without a quorum. Its route has
+ *     reserved its heap
  * @param forPrimary the HTTP request that has the same effect at the primary
  */
 public record Submission(
-        Sender sender, List<Item> items, boolean hasIndependentAppends, Supplier<ForwardedRequest> forPrimary) {
+        Sender sender,
+        List<Item> items,
+        boolean hasIndependentAppends,
+        boolean isPatient,
+        Supplier<ForwardedRequest> forPrimary) {
+
+    /** A request needs about this much heap beside its messages. */
+    private static final int FRAME_BYTES = 2_048;
+
+    Submission(Sender sender, List<Item> items, boolean hasIndependentAppends, Supplier<ForwardedRequest> forPrimary) {
+        this(sender, items, hasIndependentAppends, false, forPrimary);
+    }
 
     /** One append, or the reason for its refusal. The other component is {@code null}. */
     public record Item(AppendRequest request, RuntimeException refusal) {
@@ -49,7 +63,7 @@ public record Submission(
 
     /** An append that this node has made of other input. Its only condition is its key. */
     public static Submission of(Sender sender, AppendRequest request) {
-        return new Submission(sender, List.of(new Item(request, null)), false, () -> {
+        return new Submission(sender, List.of(new Item(request, null)), false, true, () -> {
             Map<String, List<String>> headers = new HashMap<>(sender.credentials());
             headers.put(HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON));
             headers.put(
@@ -57,5 +71,57 @@ public record Submission(
                     List.of(AppendCondition.asHeader(request.condition().key())));
             return new ForwardedRequest(AppendResource.PATH, headers, AppendJson.body(request));
         });
+    }
+
+    /** Returns whether each append has an idempotency key. */
+    boolean hasKeys() {
+        return items.stream()
+                .allMatch(item ->
+                        !item.isRefused() && !item.request().condition().key().isEmpty());
+    }
+
+    /** How long the client waits for a primary; the shortest time-out of its appends. */
+    long timeoutMs() {
+        return items.stream()
+                .filter(item -> !isPatient && !item.isRefused())
+                .mapToInt(item -> item.request().timeoutMs().orElse(Integer.MAX_VALUE))
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    /** The heap that keeping this request takes: its body, and the decoded messages. */
+    long heapBytes() {
+        return isPatient ? 0 : FRAME_BYTES + 2L * forPrimary.get().body().length;
+    }
+
+    /**
+     * The same appends, which all have keys, for a primary that may have them. It refuses them if it has forgotten keys
+     * since then, and so never stores them twice.
+     *
+     * @param since an offset that was committed before the first attempt
+     */
+    Submission repeated(long since) {
+        List<Item> marked = items.stream()
+                .map(item ->
+                        new Item(item.request().with(item.request().condition().repeated(since)), null))
+                .toList();
+        return new Submission(sender, marked, hasIndependentAppends, isPatient, () -> {
+            ForwardedRequest first = forPrimary.get();
+            if (hasIndependentAppends) {
+                return new ForwardedRequest(first.path(), first.headers(), lines(marked));
+            }
+            Map<String, List<String>> headers = new HashMap<>(first.headers());
+            headers.putIfAbsent(AppendParameters.IDEMPOTENCY_SINCE, List.of(Long.toString(since)));
+            return new ForwardedRequest(first.path(), headers, first.body());
+        });
+    }
+
+    private static byte[] lines(List<Item> items) {
+        ByteArrayOutputStream lines = new ByteArrayOutputStream();
+        for (Item item : items) {
+            lines.writeBytes(AppendJson.line(item.request()).orElseThrow());
+            lines.write('\n');
+        }
+        return lines.toByteArray();
     }
 }

@@ -14,6 +14,7 @@ import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.PostConstruct;
@@ -22,6 +23,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.time.Duration;
@@ -227,7 +229,12 @@ public class AppendForwarder {
                 config.bounds().maxWaitMs() + MARGIN_MS);
         Set<CompletableFuture<?>> toPrimary = underWay.computeIfAbsent(primary, any -> ConcurrentHashMap.newKeySet());
         toPrimary.add(answer);
-        answer.whenComplete((done, failure) -> toPrimary.remove(answer));
+        answer.whenComplete((done, failure) -> {
+            toPrimary.remove(answer);
+            if (Failure.unwrap(failure) instanceof IOException) {
+                leadership.suspectPrimary();
+            }
+        });
         giveUpFormerPrimaries(); // the primary may have changed meanwhile
         return answer;
     }

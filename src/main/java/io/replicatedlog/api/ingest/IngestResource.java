@@ -25,7 +25,6 @@ import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
@@ -272,9 +271,7 @@ public class IngestResource {
                 sender,
                 target.append(parts.get(part).messages(), config)
                         .with(AppendCondition.ofKey(part == 0 ? key : digest(key + '\0' + part)))));
-        return new Delivery(parts.size(), append, threads, Clock.SYSTEM, shutdown)
-                .start()
-                .thenApply(AppendResult::response);
+        return new Delivery(parts.size(), append, threads, shutdown).start().thenApply(AppendResult::response);
     }
 
     private CompletionStage<Decoded> decode(Request request, Target target, Decoder decoder, BodyReader.Lease heap) {

@@ -126,7 +126,8 @@ public class ReplicateResource {
             throw new BadRequestProblem(ProblemType.NOT_READY, "The TLS certificate of this node has expired");
         }
         return bodies.readCall(body, bytes -> understood(bytes, WireJson::preVoteRequest))
-                .thenApply(request -> position(leadership.answerPreVote(request)))
+                .thenCompose(leadership::receivePreVote)
+                .thenApply(ReplicateResource::position)
                 .exceptionally(ProblemMapper::answer);
     }
 

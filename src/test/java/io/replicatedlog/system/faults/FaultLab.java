@@ -288,7 +288,8 @@ final class FaultLab implements AutoCloseable {
                 + load.history().count(Outcome.REFUSED) + " refused, "
                 + load.unknown() + " unknown; " + erasures.count()
                 + " erased\nlongest time without a majority's acknowledgement: "
-                + load.longestUnavailability().toMillis() + " ms, slowest progress after a fault had healed: "
+                + load.longestUnavailability().toMillis() + " ms, until "
+                + load.endOfLongestUnavailability().withNano(0) + "; slowest progress after a fault had healed: "
                 + slowestProgress.toMillis() + " ms";
     }
 

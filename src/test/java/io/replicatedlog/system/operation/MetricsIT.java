@@ -42,6 +42,7 @@ class MetricsIT {
                 Map.of("HEALTHCHECK_PERIOD_MILLISECOND", "2000")); // the quorum is lost only after the answer 202
         LogClient primary = cluster.primary().client();
         primary.append("consumer:billing", "{\"streams\":\"*\",\"next\":0,\"owner\":\"a\"}", 1, 60_000);
+        primary.append("consumer:broken", "no position", 1, 60_000);
         primary.append("two", 2);
         primary.append("none", 9);
         primary.post("/api/v1/ingest/refused", "{");
@@ -55,14 +56,14 @@ class MetricsIT {
                         all -> all.names().stream()
                                         .filter(name -> name.startsWith("replicatedlog_consumer_"))
                                         .count()
-                                == 3);
+                                == 6);
     }
 
     @Test
     void shouldReportCountsAndDurations() {
         String secondary = "secondary=\"" + cluster.secondary(1).url() + "\"";
 
-        assertThat(metrics.value("replicatedlog_appends_total")).isEqualTo(5);
+        assertThat(metrics.value("replicatedlog_appends_total")).isEqualTo(6);
         assertThat(metrics.series())
                 .anyMatch(
                         series -> series.startsWith("replicatedlog_appends_total") && series.contains("status=\"400\""))
@@ -73,10 +74,10 @@ class MetricsIT {
                 .anyMatch(series -> series.startsWith("replicatedlog_secondary_lag") && series.contains(secondary))
                 .anyMatch(series -> series.startsWith("replicatedlog_append_duration_seconds_bucket")
                         && series.contains("w=\"2\""));
-        assertThat(metrics.value("replicatedlog_append_duration_seconds_count")).isEqualTo(3);
-        assertThat(metrics.value("replicatedlog_end")).isEqualTo(3);
-        assertThat(metrics.value("replicatedlog_committed")).isEqualTo(2);
-        assertThat(metrics.value("replicatedlog_secondary_acknowledged")).isEqualTo(2);
+        assertThat(metrics.value("replicatedlog_append_duration_seconds_count")).isEqualTo(4);
+        assertThat(metrics.value("replicatedlog_end")).isEqualTo(4);
+        assertThat(metrics.value("replicatedlog_committed")).isEqualTo(3);
+        assertThat(metrics.value("replicatedlog_secondary_acknowledged")).isEqualTo(3);
         assertThat(metrics.value("replicatedlog_secondary_lag")).isEqualTo(1);
         assertThat(metrics.value("replicatedlog_secondary_healthy")).isZero();
         assertThat(metrics.value("replicatedlog_read_only")).isEqualTo(1);
@@ -85,8 +86,8 @@ class MetricsIT {
         assertThat(metrics.value("replicatedlog_nodes")).isEqualTo(2);
         assertThat(metrics.value("replicatedlog_waiting_appends")).isZero();
         assertThat(metrics.value("replicatedlog_force_duration_seconds_count")).isPositive();
-        assertThat(metrics.value("replicatedlog_force_entries_sum")).isEqualTo(3);
-        assertThat(metrics.value("replicatedlog_replicate_entries_sum")).isEqualTo(2);
+        assertThat(metrics.value("replicatedlog_force_entries_sum")).isEqualTo(4);
+        assertThat(metrics.value("replicatedlog_replicate_entries_sum")).isEqualTo(3);
         assertThat(metrics.value("replicatedlog_replicate_failures_total")).isPositive();
         assertThat(metrics.value("replicatedlog_log_bytes")).isGreaterThan(100);
     }

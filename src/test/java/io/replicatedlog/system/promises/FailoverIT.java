@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.KeyedWriter;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
@@ -125,6 +126,40 @@ class FailoverIT {
         assertThat(awaitSameLogs()).contains("while it is frozen");
         assertThat(leader()).isNotEqualTo(frozen);
         assertThat(frozen.log()).contains("No longer primary");
+    }
+
+    @Test
+    void shouldFailNoRequestWithAKeyThroughAKillAHangAStopAndAPromotion() {
+        LibertyNode frozen = leader();
+        CompletableFuture<LogClient.Answer> late;
+        try {
+            assertUnnoticed(other(frozen), frozen::freeze);
+            late = frozen.client().appendAsync("sent to the frozen primary", 2);
+        } finally {
+            frozen.thaw();
+        }
+        assertThat(late.join().status()).as(late.join().body()).isEqualTo(200);
+
+        awaitSameLogs();
+        LibertyNode before = leader();
+        LibertyNode next = other(before);
+        assertUnnoticed(
+                before, () -> assertThat(promote(before, next.url()).status()).isEqualTo(200));
+        assertUnnoticed(before, next::stop);
+
+        cluster.restart();
+        awaitSameLogs();
+        LibertyNode killed = leader();
+        assertUnnoticed(other(killed), killed::kill);
+    }
+
+    private static void assertUnnoticed(LibertyNode asked, Runnable fault) {
+        try (KeyedWriter writer = new KeyedWriter(asked.client())) {
+            await().atMost(SOON).until(() -> writer.answers() > 5);
+            fault.run();
+            int answers = writer.answers();
+            await().atMost(SOON).until(() -> writer.answers() > answers + 5);
+        }
     }
 
     @Test

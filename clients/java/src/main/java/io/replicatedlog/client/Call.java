@@ -3,6 +3,7 @@ package io.replicatedlog.client;
 import io.replicatedlog.client.UnavailableException.Reason;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.PrimarySearch;
 import io.replicatedlog.client.internal.http.ProblemDocument;
 import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.http.Route;
@@ -58,6 +59,9 @@ final class Call {
     private boolean mayBeStored;
 
     private final TokenGracePeriod token;
+
+    /** Set once an attempt has got no answer. */
+    private volatile boolean hasLostNode;
 
     /** The number of attempts that ended in silence. */
     private volatile int silences;
@@ -165,7 +169,8 @@ final class Call {
         if (next.waitMs() > 0) {
             nodes.time().after(next.waitMs(), this::startAttempt);
         } else {
-            send(next, nowMs);
+            // During a fail-over a secondary holds the append, and knows the new primary first.
+            send(new Route.Next(next.node(), 0, next.mayForward() || hasLostNode), nowMs);
         }
     }
 
@@ -184,6 +189,9 @@ final class Call {
         attempt = sent;
         if (result.isDone()) {
             sent.cancel(true); // aborted meanwhile
+        }
+        if (shared != null || isAppend && !request.key().isEmpty()) {
+            new PrimarySearch(nodes, sent).start(next.node());
         }
         sent.whenComplete((reply, failure) -> {
             long tookMs = nodes.time().nowMs() - nowMs;
@@ -212,6 +220,7 @@ final class Call {
         Throwable failure = unwrap(thrown);
         String why =
                 failure instanceof CancellationException ? "no answer within " + tookMs + " ms" : failure.toString();
+        hasLostNode = true;
         silences += failure instanceof CancellationException ? 1 : 0;
         nodes.route().failed(node, nodes.time().nowMs(), 0, tookMs);
         retry(node, false, why, mayHaveBeenStored || isSent(failure));

@@ -72,6 +72,32 @@ class CallTest {
     }
 
     @Test
+    void shouldLetASecondaryHoldTheAppendOnceANodeIsLost() {
+        nodes.next().fail(new ConnectException());
+
+        assertThat(nodes.next().request().path()).doesNotContain("redirect");
+    }
+
+    @Test
+    void shouldTurnToTheSuccessorOfASilentPrimaryOnceForEachEpoch() {
+        String leads = "{\"role\":\"PRIMARY\",\"epoch\":7}";
+        Sent silent = nodes.next();
+        nodes.advance(1_000);
+        nodes.searches.remove().answer(200, "{\"role\":\"SECONDARY\",\"epoch\":7}");
+        assertThat(silent.reply()).isNotDone();
+
+        Sent search = nodes.searches.remove();
+        search.answer(200, leads);
+
+        assertThat(silent.reply()).isCancelled();
+        Sent repeated = nodes.next();
+        assertThat(repeated.node()).isEqualTo(search.node());
+        nodes.advance(1_000);
+        nodes.searches.remove().answer(200, leads); // another URL of the same node
+        assertThat(repeated.reply()).isNotDone();
+    }
+
+    @Test
     void shouldWaitForALargeAnswerWhilePartsArrive() {
         nodes.next().stored(0);
         start(NodeRequest.read("/api/v1/entries"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
+import io.replicatedlog.client.internal.http.PrimarySearch;
 import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.http.Route;
 import io.replicatedlog.client.internal.http.Transport;
@@ -29,6 +30,9 @@ final class ScriptedNodes implements Transport {
     private final VirtualTime clock = new VirtualTime();
     private final Deque<Sent> sent = new ArrayDeque<>();
     private final Nodes nodes;
+
+    /** The requests of a {@link PrimarySearch}. */
+    final Deque<Sent> searches = new ArrayDeque<>();
 
     /** A request of the client. The test answers it. */
     record Sent(
@@ -141,7 +145,7 @@ final class ScriptedNodes implements Transport {
     private CompletableFuture<Reply> sent(
             int node, NodeRequest request, Runnable progress, Flow.Subscriber<List<ByteBuffer>> events) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        sent.add(new Sent(node, request, reply, progress, events));
+        (PrimarySearch.REQUEST.equals(request) ? searches : sent).add(new Sent(node, request, reply, progress, events));
         return reply;
     }
 }

@@ -39,6 +39,9 @@ public final class Route {
     /** The number of redirects since the last success, and since forwarding was last allowed. */
     private int redirects;
 
+    /** The highest epoch whose primary a search has found. */
+    private long epoch;
+
     private long forwardingUntilMs = Long.MIN_VALUE;
 
     /**
@@ -68,6 +71,20 @@ public final class Route {
         redirects = 0;
         Arrays.fill(notBeforeMs, Long.MIN_VALUE);
         Arrays.fill(failures, 0);
+    }
+
+    /**
+     * Turns to a node that says that it is the primary. Each epoch counts once, because two URLs may reach the same node.
+     *
+     * @return false if the epoch is not new
+     */
+    public synchronized boolean leads(int by, long inEpoch) {
+        if (inEpoch <= epoch) {
+            return false;
+        }
+        epoch = inEpoch;
+        succeeded(by);
+        return true;
     }
 
     /**

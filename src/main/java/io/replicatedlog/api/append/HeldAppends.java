@@ -1,0 +1,208 @@
+package io.replicatedlog.api.append;
+
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.runtime.Scheduler;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Holds appends while a primary is being chosen, and tries them again. An append is repeated only if that cannot store it
+ * twice: it has a key, or no attempt has stored it. A held append takes no thread.
+ *
+ * <p>Thread-safe. The monitor guards the list of held appends; the attempts of one append do not overlap.
+ */
+final class HeldAppends {
+
+    /** The longest wait of an append for a primary. */
+    static final long PATIENCE_MS = 8_000;
+
+    /** The member of a {@link ProblemType#READ_ONLY} problem that tells a fail-over from a lasting cause, and its value. */
+    static final String CAUSE = "cause";
+
+    static final String FAIL_OVER = "fail-over";
+
+    private static final long LOOK_MS = 10;
+    private static final long MAX_PAUSE_MS = 160;
+
+    /** Refusals that prove that no earlier attempt with the same key has stored the messages. */
+    private static final Set<ProblemType> DECISIVE = Set.of(ProblemType.END_MOVED, ProblemType.KEY_REUSED);
+
+    private final Node node;
+    private final int maxAppends;
+    private final Scheduler scheduler;
+    private final Clock clock;
+    private final Shutdown shutdown;
+    private final AtomicLong freeBytes;
+
+    /** In the order of their failures. A look is scheduled while the list is not empty. */
+    private final List<Held> held = new ArrayList<>();
+
+    /** This node, as an append sees it. */
+    interface Node {
+
+        /** Stores or forwards the appends; never fails. */
+        CompletionStage<AppendResult> attempt(Submission submission);
+
+        boolean knowsPrimary();
+
+        /** Returns whether there is a primary, or will probably be one in a moment. */
+        boolean expectsPrimary();
+
+        long committed();
+    }
+
+    /** @param maxBytes of the requests that are kept for another attempt, held or under way */
+    HeldAppends(Node node, int maxAppends, long maxBytes, Scheduler scheduler, Clock clock, Shutdown shutdown) {
+        this.node = node;
+        this.maxAppends = maxAppends;
+        this.freeBytes = new AtomicLong(maxBytes);
+        this.scheduler = scheduler;
+        this.clock = clock;
+        this.shutdown = shutdown;
+    }
+
+    /**
+     * Makes the first attempt, and further ones if a fail-over makes that one fail. Beyond the limits, the first result is final.
+     *
+     * @param isPrimary whether this node stores the appends. It then keeps no messages without a key, which it could not repeat
+     * @return never fails
+     */
+    CompletionStage<AppendResult> submit(Submission submission, boolean isPrimary) {
+        long since = node.committed();
+        CompletableFuture<AppendResult> first = node.attempt(submission).toCompletableFuture();
+        if (isPrimary && !first.isDone() && !submission.hasKeys()) {
+            return first;
+        }
+        long bytes = submission.heapBytes();
+        if (freeBytes.addAndGet(-bytes) < 0) {
+            freeBytes.addAndGet(bytes);
+            return first;
+        }
+        Held append = new Held(submission, since);
+        first.thenAccept(append::answered);
+        return append.result.whenComplete((result, failure) -> freeBytes.addAndGet(bytes));
+    }
+
+    /** @return false beyond the limit */
+    private synchronized boolean hold(Held append) {
+        if (held.size() >= maxAppends && !append.submission.isPatient()) {
+            return false;
+        }
+        if (held.isEmpty()) {
+            scheduler.after(LOOK_MS, this::look);
+        }
+        return held.add(append);
+    }
+
+    private void look() {
+        boolean knowsPrimary = node.knowsPrimary();
+        boolean expectsPrimary = node.expectsPrimary();
+        long nowMs = clock.nowMs();
+        List<Held> due = new ArrayList<>();
+        synchronized (this) {
+            held.removeIf(append ->
+                    (knowsPrimary && nowMs >= append.dueMs || append.isOver(expectsPrimary)) && due.add(append));
+            if (!held.isEmpty()) {
+                scheduler.after(LOOK_MS, this::look);
+            }
+        }
+        due.forEach(append -> append.pause.complete(null));
+    }
+
+    /** One request. */
+    private final class Held {
+        private final Submission submission;
+        private final long since;
+        private final CompletableFuture<AppendResult> result = new CompletableFuture<>();
+
+        private long deadlineMs;
+        private long pauseMs;
+        private long dueMs;
+        private CompletableFuture<Void> pause;
+
+        /** Set once an attempt may have stored messages. */
+        private boolean isInDoubt;
+
+        /** @param since an offset that was committed before the first attempt */
+        Held(Submission submission, long since) {
+            this.submission = submission;
+            this.since = since;
+            this.deadlineMs = clock.nowMs() + submission.timeoutMs();
+        }
+
+        boolean isOver(boolean expectsPrimary) {
+            return clock.nowMs() >= deadlineMs || !expectsPrimary && !submission.isPatient();
+        }
+
+        void answered(AppendResult answer) {
+            List<AppendResult> results = answer instanceof AppendResult.Listed list ? list.results() : List.of(answer);
+            if (results.stream().anyMatch(this::mayPass) && isSafeToRepeat(results) && !shutdown.isStopping()) {
+                deadlineMs = Math.min(deadlineMs, clock.nowMs() + PATIENCE_MS);
+                dueMs = clock.nowMs() + pauseMs;
+                pauseMs = Math.min(MAX_PAUSE_MS, Math.max(LOOK_MS, 2 * pauseMs));
+                CompletableFuture<Void> next = new CompletableFuture<>();
+                pause = next;
+                boolean wasInDoubt = isInDoubt;
+                isInDoubt |= !results.stream().allMatch(HeldAppends::hasStoredNothing);
+                if (!isOver(node.expectsPrimary()) && hold(this)) {
+                    shutdown.unlessStopped(next)
+                            .thenCompose(now -> node.attempt(isInDoubt ? submission.repeated(since) : submission))
+                            .exceptionally(AppendResult::failed)
+                            .thenAccept(this::answered);
+                    return;
+                }
+                isInDoubt = wasInDoubt;
+            }
+            result.complete(isInDoubt ? doubted(answer) : answer);
+        }
+
+        private boolean mayPass(AppendResult one) {
+            return problem(one)
+                    .filter(problem -> switch (problem.type()) {
+                        case PRIMARY_UNKNOWN, OUTCOME_UNKNOWN, STOPPING -> true;
+                        case READ_ONLY ->
+                            submission.isPatient()
+                                    || FAIL_OVER.equals(problem.members().getString(CAUSE, ""));
+                        default -> false;
+                    })
+                    .isPresent();
+        }
+
+        private boolean isSafeToRepeat(List<AppendResult> results) {
+            return submission.hasKeys() || results.stream().allMatch(HeldAppends::hasStoredNothing);
+        }
+    }
+
+    private static Optional<Problem> problem(AppendResult result) {
+        return result instanceof AppendResult.Failed failed ? Optional.of(failed.problem()) : Optional.empty();
+    }
+
+    private static boolean hasStoredNothing(AppendResult result) {
+        return problem(result)
+                .filter(problem -> problem.appended() == Problem.Appended.NO)
+                .isPresent();
+    }
+
+    /** The refusal of the last attempt says nothing about the earlier ones. */
+    private static AppendResult doubted(AppendResult result) {
+        if (result instanceof AppendResult.Listed list) {
+            return new AppendResult.Listed(
+                    list.results().stream().map(HeldAppends::doubted).toList(), list.logId());
+        }
+        return problem(result)
+                .filter(problem -> !DECISIVE.contains(problem.type()) && problem.type() != ProblemType.OUTCOME_UNKNOWN)
+                .<AppendResult>map(problem -> new AppendResult.Failed(Problem.of(
+                        ProblemType.OUTCOME_UNKNOWN,
+                        "The last primary may have stored this append. The next attempt was refused: "
+                                + problem.detail())))
+                .orElse(result);
+    }
+}

@@ -1,0 +1,190 @@
+package io.replicatedlog.api.append;
+
+import static io.replicatedlog.http.Requests.utf8;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.api.forward.ForwardedRequest;
+import io.replicatedlog.http.Problem;
+import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Requests;
+import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.runtime.ManualTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+class HeldAppendsTest implements HeldAppends.Node {
+
+    private static final String PLAIN = "{'message':'a'}";
+    private static final String KEYED = "{'message':'a','key':'k'}";
+    private static final AppendResult STORED =
+            new AppendResult.Accepted(new AppendAnswer(7, 0, null, 2, 2, null), "log");
+    private static final AppendResult IN_FAIL_OVER = new AppendResult.Failed(
+            Problem.of(ProblemType.READ_ONLY, "").with(HeldAppends.CAUSE, HeldAppends.FAIL_OVER));
+
+    private final ManualTime time = new ManualTime();
+    private final Shutdown shutdown = new Shutdown();
+    private final HeldAppends held = new HeldAppends(this, 3, 100_000, time, time, shutdown);
+    private final List<Submission> attempts = new ArrayList<>();
+
+    private Function<Submission, AppendResult> primary = any -> failed(ProblemType.PRIMARY_UNKNOWN);
+    private boolean knowsPrimary;
+    private boolean expectsPrimary = true;
+
+    @Test
+    void shouldHoldAnAppendUntilThereIsAPrimary() {
+        CompletableFuture<AppendResult> result = submit(PLAIN);
+        time.advance(HeldAppends.PATIENCE_MS - 100);
+        assertThat(attempts).hasSize(1);
+
+        elect();
+
+        assertThat(result).isCompletedWithValue(STORED);
+        assertThat(time.scheduled()).isZero();
+    }
+
+    @Test
+    void shouldRefuseAtTheEndOfItsPatienceOrOfTheClientsTimeOut() {
+        CompletableFuture<AppendResult> patient = submit(PLAIN);
+        CompletableFuture<AppendResult> hurried = submit("{'message':'a','timeoutMs':300}");
+        assertThat(submit("{'message':'a','timeoutMs':0}")).isCompleted();
+
+        time.advance(300);
+        assertThat(hurried).isCompletedWithValue(failed(ProblemType.PRIMARY_UNKNOWN));
+        assertThat(patient).isNotDone();
+        time.advance(HeldAppends.PATIENCE_MS);
+        assertThat(patient).isCompletedWithValue(failed(ProblemType.PRIMARY_UNKNOWN));
+    }
+
+    @Test
+    void shouldRefuseAtOnceWithoutAQuorum() {
+        CompletableFuture<AppendResult> early = submit(PLAIN);
+        expectsPrimary = false;
+        assertThat(submit(PLAIN)).isCompleted();
+        time.advance(10);
+        assertThat(early).isCompleted();
+
+        expectsPrimary = true;
+        primary = any -> failed(ProblemType.READ_ONLY);
+        assertThat(submit(KEYED)).isCompletedWithValue(failed(ProblemType.READ_ONLY));
+    }
+
+    @Test
+    void shouldHoldNoMoreThanItsLimits() {
+        String large = "{'message':'" + "x".repeat(30_000) + "'}";
+        assertThat(submit(large)).isNotDone();
+        assertThat(submit(large)).as("beyond the bytes").isCompleted();
+        assertThat(List.of(submit(PLAIN), submit(PLAIN))).noneMatch(CompletableFuture::isDone);
+        assertThat(submit(PLAIN)).as("beyond the number").isCompleted();
+
+        elect();
+        primary = any -> IN_FAIL_OVER;
+        assertThat(submit(large)).as("once there is room again").isNotDone();
+    }
+
+    @Test
+    void shouldAnswerWhenTheNodeStops() {
+        CompletableFuture<AppendResult> result = submit(PLAIN);
+
+        shutdown.refuseRequests();
+
+        assertThat(result).isCompletedWithValue(AppendResult.failed(Shutdown.refusal()));
+    }
+
+    @Test
+    void shouldRepeatAListOnlyIfEachLineHasAKey() {
+        primary = any -> new AppendResult.Listed(List.of(STORED, failed(ProblemType.OUTCOME_UNKNOWN)), "log");
+        assertThat(submit(PLAIN + "\n" + KEYED)).isCompleted();
+        submit(KEYED + "\n{'message':'b','key':'l','since':1}");
+
+        elect();
+
+        assertThat(new String(attempts.get(2).forPrimary().get().body(), UTF_8))
+                .isEqualTo(
+                        "{\"message\":\"a\",\"key\":\"k\",\"since\":5}\n{\"message\":\"b\",\"key\":\"l\",\"since\":1}\n");
+    }
+
+    /** The primaries store, refuse, lose answers and forget keys at random. */
+    @Test
+    void shouldStoreNothingTwiceAndTellTheTruthThroughRandomFailOvers() {
+        Random random = new Random(1);
+        for (int append = 0; append < 2_000; append++) {
+            int[] copies = {0};
+            primary = submission -> {
+                AppendCondition condition = submission.items().get(0).request().condition();
+                int fate = random.nextInt(8);
+                if (fate < 4) {
+                    return List.of(
+                                    IN_FAIL_OVER,
+                                    failed(ProblemType.PRIMARY_UNKNOWN),
+                                    failed(ProblemType.STOPPING),
+                                    failed(ProblemType.READ_ONLY))
+                            .get(fate);
+                }
+                boolean isForgotten = random.nextInt(4) == 0;
+                if (isForgotten && condition.since().isPresent()) {
+                    return failed(ProblemType.KEY_FORGOTTEN);
+                }
+                copies[0] += copies[0] == 0 || condition.key().isEmpty() || isForgotten ? 1 : 0;
+                return fate < 7 ? failed(ProblemType.OUTCOME_UNKNOWN) : STORED;
+            };
+            CompletableFuture<AppendResult> result = submit(random.nextBoolean() ? KEYED : PLAIN);
+            while (!result.isDone()) {
+                knowsPrimary = random.nextBoolean();
+                expectsPrimary = knowsPrimary || random.nextInt(20) > 0;
+                time.advance(random.nextInt(200));
+            }
+
+            assertThat(copies[0]).as("the copies in the log").isLessThanOrEqualTo(1);
+            if (result.join() instanceof AppendResult.Failed failed && copies[0] > 0) {
+                assertThat(failed.problem().appended()).isEqualTo(Problem.Appended.UNKNOWN);
+            }
+        }
+    }
+
+    private void elect() {
+        primary = any -> STORED;
+        knowsPrimary = true;
+        time.advance(10);
+    }
+
+    private CompletableFuture<AppendResult> submit(String lines) {
+        byte[] body = utf8(lines.replace('\'', '"'));
+        List<Submission.Item> items = AppendLine.readAll(body, Requests.config());
+        return held.submit(
+                        new Submission(null, items, items.size() > 1, () -> new ForwardedRequest("/", Map.of(), body)),
+                        false)
+                .toCompletableFuture();
+    }
+
+    private static AppendResult failed(ProblemType type) {
+        return new AppendResult.Failed(Problem.of(type, ""));
+    }
+
+    @Override
+    public CompletionStage<AppendResult> attempt(Submission submission) {
+        attempts.add(submission);
+        return CompletableFuture.completedFuture(primary.apply(submission));
+    }
+
+    @Override
+    public boolean knowsPrimary() {
+        return knowsPrimary;
+    }
+
+    @Override
+    public boolean expectsPrimary() {
+        return expectsPrimary;
+    }
+
+    @Override
+    public long committed() {
+        return 5;
+    }
+}

@@ -1,0 +1,160 @@
+package io.replicatedlog.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.retention.Retention;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** How soon three or five nodes with default settings replace a primary, and when they must not. A call takes 2 to 40 ms. */
+class FailOverTimeTest {
+
+    private static final int SEEDS = Integer.getInteger("seeds", 40);
+    private static final int TIMEOUT_MS = Pace.REAL.electionTimeoutMs();
+
+    /** The turns of five nodes, and the calls of a refused pre-vote and of an election. */
+    private static final int ELECTION_MS = 350;
+
+    @Test
+    void shouldReplaceADeadPrimaryAtOnceIfOneNodeNotices() {
+        forEachSeed(nodes -> {
+            nodes.primary.kill();
+            for (int ms = 0; ms < 40; ms += 10) { // as a held append does; a batch may still be under way
+                nodes.witness.process().leadership().suspectPrimary();
+                nodes.run.time.runFor(20);
+            }
+
+            nodes.assertSuccessorWithin(ELECTION_MS - 80);
+        });
+    }
+
+    @Test
+    void shouldReplaceAHangingPrimaryAfterOneTimeOut() {
+        forEachSeed(nodes -> {
+            nodes.primary.machine.pause();
+
+            nodes.assertSuccessorWithin(TIMEOUT_MS + ELECTION_MS);
+        });
+    }
+
+    @Test
+    void shouldTakeNoAppendAfterAPauseUntilItKnowsOfItsSuccessor() {
+        forEachSeed(nodes -> {
+            nodes.primary.machine.pause();
+            nodes.run.time.runFor(3 * TIMEOUT_MS);
+            nodes.primary.machine.resume();
+
+            for (int ms = 0; ms < TIMEOUT_MS && nodes.primary.isPrimary(); ms++) {
+                assertThat(nodes.primary.process().leadership().mayBeDeposed())
+                        .as("in doubt after %d ms", ms)
+                        .isTrue();
+                nodes.run.time.runFor(1);
+            }
+        });
+    }
+
+    @Test
+    void shouldKeepThePrimaryThroughAShortPauseAndARestartOfASecondary() {
+        forEachSeed(nodes -> {
+            nodes.primary.machine.pause();
+            nodes.run.time.runFor(500);
+            nodes.primary.machine.resume();
+            assertThat(nodes.primary.process().leadership().mayBeDeposed()).isFalse();
+            nodes.witness.kill();
+            nodes.run.time.runFor(nodes.run.random.nextInt(3 * TIMEOUT_MS));
+            nodes.witness.startIfDown();
+            nodes.run.time.runFor(5 * TIMEOUT_MS);
+
+            nodes.assertSameEpoch();
+        });
+    }
+
+    @Test
+    void shouldKeepThePrimaryWhoseConnectionsOneSecondarySeesRefused() {
+        forEachSeed(nodes -> {
+            nodes.cluster.wire(nodes.witness, nodes.primary).refuse();
+            for (int ms = 0; ms < 5 * TIMEOUT_MS; ms += 20) {
+                nodes.witness.process().leadership().suspectPrimary();
+                nodes.run.time.runFor(20);
+                assertThat(ms < 3 * TIMEOUT_MS
+                                || nodes.witness.process().leadership().hasPrimary())
+                        .as("the secondary believes the heartbeats again")
+                        .isTrue();
+            }
+
+            nodes.assertSameEpoch();
+        });
+    }
+
+    @Test
+    void shouldExpectNoPrimaryWithoutAMajority() {
+        forEachSeed(nodes -> {
+            nodes.cluster.nodes.stream().filter(node -> node != nodes.witness).forEach(Node::kill);
+            assertThat(nodes.witness.process().leadership().expectsPrimary()).isTrue();
+
+            nodes.run.time.runFor(3 * TIMEOUT_MS);
+
+            assertThat(nodes.witness.process().leadership().expectsPrimary()).isFalse();
+        });
+    }
+
+    private static void forEachSeed(Consumer<Nodes> scenario) {
+        for (int seed = 0; seed < SEEDS; seed++) {
+            int drawn = seed;
+            try {
+                Quiet.run(() -> {
+                    scenario.accept(new Nodes(drawn));
+                    return null;
+                });
+            } catch (AssertionError e) {
+                throw new AssertionError("seed " + seed + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    /** A cluster at a random moment. In half of the runs an append is under way, which one secondary does not receive. */
+    private static final class Nodes {
+        final Run run;
+        final Cluster cluster;
+        final Node primary;
+        final Node witness;
+        private final long epoch;
+
+        Nodes(int seed) {
+            run = new Run(Kind.FILE, Pace.REAL, new Random(seed * 0x9E3779B97F4A7C15L));
+            run.heal();
+            cluster = new Cluster(
+                    run, seed % 4 == 0 ? 5 : 3, new Retention.Limits(OptionalLong.empty(), OptionalLong.empty()));
+            cluster.nodes.forEach(Node::startIfDown);
+            run.time.runFor(5 * TIMEOUT_MS + run.random.nextInt(TIMEOUT_MS));
+            primary = cluster.primary().orElseThrow();
+            epoch = primary.identity().epoch();
+            List<Node> others =
+                    cluster.nodes.stream().filter(node -> node != primary).toList();
+            witness = others.get(run.random.nextInt(others.size()));
+            if (run.random.nextBoolean()) {
+                cluster.wire(primary, others.get(0)).block(true);
+                new AppendingClient(0, cluster, run).append(new WriteQuorum(1), OptionalInt.empty());
+                run.time.runFor(25);
+                cluster.wire(primary, others.get(0)).block(false);
+            }
+        }
+
+        void assertSuccessorWithin(long limitMs) {
+            run.time.runFor(limitMs);
+            assertThat(cluster.primaries())
+                    .as(() -> "a successor, of "
+                            + cluster.nodes.stream().map(Node::describe).toList())
+                    .anyMatch(node -> node != primary);
+        }
+
+        void assertSameEpoch() {
+            assertThat(cluster.nodes).allMatch(node -> node.identity().epoch() == epoch, "is in the first epoch");
+        }
+    }
+}
