@@ -29,8 +29,8 @@ def run(own: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> Non
         return
     if position.pop("deleted", False):  # a new consumer
         position |= {"streams": streams, "next": last["start"]}
-    if position.get("streams") != streams:
-        sys.exit(f"{own} has no position in {streams}; set one with: replicated-log consumers rewind")
+    if position.get("streams") != streams or type(position.get("next")) is not int or position["next"] > last["next"]:
+        sys.exit(f"{own} has no valid position in {streams}; set one with: replicated-log consumers rewind")
     if position["next"] < last["start"]:  # tell the operator of the loss
         position |= {"next": last["start"], "lostBelow": last["start"]}
 

@@ -490,6 +490,9 @@ final class ElectionRules {
      * later. Then B asks, and A refuses. Without this rule both would wait for the end of their pre-votes.
      */
     synchronized void outranksCandidate() {
+        if (clock.nowMs() - votedMs < timeoutMs) {
+            return; // the request is older than the election in which this node has voted
+        }
         if (preVote != null && preVote.hasMetPrimary()) {
             preVote = null;
         }

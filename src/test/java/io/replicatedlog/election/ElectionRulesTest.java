@@ -241,6 +241,16 @@ class ElectionRulesTest {
     }
 
     @Test
+    void shouldLeaveTheTurnToTheCandidateThatHasItsVote() {
+        node.votesFor(3, 7);
+
+        assertThat(refusal(holds(2, LAST_EPOCH, 1))).contains(Reason.FURTHER);
+        node.passes(TIMEOUT_MS / 2);
+
+        assertThat(node.preVotes()).isZero();
+    }
+
+    @Test
     void shouldAskAgainAtOnceAfterItHasOutrankedACandidate() {
         node.startsPreVote();
         node.second.refusesPreVote(Reason.LED, LAST_EPOCH);

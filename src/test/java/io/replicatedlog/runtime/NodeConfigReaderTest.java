@@ -41,7 +41,7 @@ class NodeConfigReaderTest {
         assertThat(config.heartbeatPeriodMs()).isEqualTo(500);
         assertThat(config.testingApi()).isFalse();
         assertThat(config.url().getPort()).isEqualTo(8080);
-        assertThat(config.electionTimeoutMs()).isEqualTo(1_500);
+        assertThat(config.electionTimeoutMs()).isEqualTo(1_000);
         assertThat(config.recoveryAnswers()).isEmpty();
         assertThat(config.access())
                 .isEqualTo(new NodeConfig.Access(false, false, Optional.empty(), RoleSettings.NONE, Optional.empty()));
@@ -309,7 +309,7 @@ class NodeConfigReaderTest {
             assertThat(lines.at(Level.WARNING))
                     .singleElement()
                     .asString()
-                    .contains("replicatedlog.idle-probe-ms", "562");
+                    .contains("replicatedlog.idle-probe-ms", "375");
         }
     }
 

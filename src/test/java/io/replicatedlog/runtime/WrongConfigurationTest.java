@@ -156,9 +156,9 @@ class WrongConfigurationTest {
     /** Secondaries would start elections although their primary works. */
     @Test
     void shouldRefuseAnIdleProbeAboveTheElectionTimeout() {
-        values.put("replicatedlog.election-timeout-ms", "400");
+        values.put("replicatedlog.election-timeout-ms", "4000");
 
-        refuses("replicatedlog.idle-probe-ms", "401", "a whole number from 10 to 400");
+        refuses("replicatedlog.idle-probe-ms", "4001", "a whole number from 10 to 4000");
     }
 
     @Test

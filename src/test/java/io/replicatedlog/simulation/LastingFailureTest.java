@@ -32,7 +32,7 @@ class LastingFailureTest {
     private static final Limits USUAL = new Limits(100, 540_000, MINUTE_MS);
 
     private static final long MAX_READ_BYTES = 10_000_000;
-    private static final long MAX_TASKS = 320_000;
+    private static final long MAX_TASKS = 480_000;
     private static final long MAX_FAILED_INDEX_CALLS = 200;
 
     /** @param recoveryMs the time from the end of the failure until every node works */

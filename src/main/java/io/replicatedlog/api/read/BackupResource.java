@@ -68,12 +68,12 @@ public class BackupResource {
     @Inject
     private ReadAnswers answers;
 
-    @Context
-    private HttpServletRequest request;
-
     @GET
     public void backup(
-            @QueryParam("from") String from, @QueryParam("level") String level, @Suspended AsyncResponse suspended) {
+            @Context HttpServletRequest request,
+            @QueryParam("from") String from,
+            @QueryParam("level") String level,
+            @Suspended AsyncResponse suspended) {
         ReadParameters.requireCommitted(level, "a backup is \"linearizable\", the default, or \"committed\"");
         Query.number("from", from, 0, 0, Query.MAX_OFFSET);
         logId();

@@ -61,9 +61,6 @@ public class EntriesResource {
     @Inject
     private EventStreams streams;
 
-    @Context
-    private HttpServletRequest request;
-
     /** One entry; on the primary, with the number of nodes that have stored it. */
     @JsonbPropertyOrder({"offset", "epoch", "timestamp", "message", "stream", "by", "erased", "erasure", "acks"})
     public record EntryDocument(
@@ -82,6 +79,7 @@ public class EntriesResource {
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     @LimitedRoles(Scope.READS_PREFIX)
     public void entries(
+            @Context HttpServletRequest request,
             @QueryParam("prefix") String prefix,
             @Context UriInfo uri,
             @Context HttpHeaders headers,
@@ -94,7 +92,11 @@ public class EntriesResource {
     @HEAD
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     @LimitedRoles(Scope.READS_PREFIX)
-    public void end(@QueryParam("prefix") String prefix, @Context UriInfo uri, @Suspended AsyncResponse suspended) {
+    public void end(
+            @Context HttpServletRequest request,
+            @QueryParam("prefix") String prefix,
+            @Context UriInfo uri,
+            @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri);
         answers.read(
                 request,
@@ -109,6 +111,7 @@ public class EntriesResource {
     @Reads(query = {"from", "level", SINCE, AS})
     @LimitedRoles(Scope.READS_PREFIX)
     public void events(
+            @Context HttpServletRequest request,
             @QueryParam("prefix") String prefix,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,
@@ -133,7 +136,7 @@ public class EntriesResource {
     @GET
     @Path("/{offset}")
     @LimitedRoles(Scope.READS_SOME)
-    public Response entry(@PathParam("offset") String offset) {
+    public Response entry(@Context HttpServletRequest request, @PathParam("offset") String offset) {
         Records found = offset.matches("[0-9]{1,18}")
                 ? node.shown().one(Long.parseLong(offset), ReadLevel.LOCAL)
                 : Records.empty(0);

@@ -33,12 +33,12 @@ public class MessagesResource {
     @Inject
     private ReadAnswers answers;
 
-    @Context
-    private HttpServletRequest request;
-
     @GET
     public void messages(
-            @QueryParam("from") String from, @QueryParam("limit") String limit, @Suspended AsyncResponse suspended) {
+            @Context HttpServletRequest request,
+            @QueryParam("from") String from,
+            @QueryParam("limit") String limit,
+            @Suspended AsyncResponse suspended) {
         Query.number("from", from, 0, 0, Query.MAX_OFFSET); // only an offset, not "end"
         ReadFormat format = from == null && limit == null ? ReadFormat.MESSAGES : ReadFormat.MESSAGES_AND_NEXT;
         ReadParameters given = new ReadParameters(from, limit, null, null, null, null, null);

@@ -60,9 +60,6 @@ public class StreamsResource {
     private ReadAnswers answers;
 
     @Context
-    private HttpServletRequest request;
-
-    @Context
     private HttpHeaders headers;
 
     /** @param next the last name, from which the list continues; {@code null} if the list is empty */
@@ -76,6 +73,7 @@ public class StreamsResource {
     @GET
     @LimitedRoles(Scope.READS_SOME)
     public void list(
+            @Context HttpServletRequest request,
             @QueryParam("prefix") String prefix,
             @QueryParam("after") String after,
             @QueryParam("limit") String limit,
@@ -104,7 +102,11 @@ public class StreamsResource {
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     @LimitedRoles(Scope.READS_NAME)
-    public void read(@PathParam("name") String name, @Context UriInfo uri, @Suspended AsyncResponse suspended) {
+    public void read(
+            @Context HttpServletRequest request,
+            @PathParam("name") String name,
+            @Context UriInfo uri,
+            @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri);
         answers.read(request, suspended, stream(name, given.level()), ReadFormat.accepted(headers), given);
     }
@@ -114,7 +116,11 @@ public class StreamsResource {
     @Path("/{name}")
     @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
     @LimitedRoles(Scope.READS_NAME)
-    public void end(@PathParam("name") String name, @Context UriInfo uri, @Suspended AsyncResponse suspended) {
+    public void end(
+            @Context HttpServletRequest request,
+            @PathParam("name") String name,
+            @Context UriInfo uri,
+            @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri).fromEnd();
         answers.read(request, suspended, stream(name, given.level()), ReadFormat.PAGE, given);
     }
@@ -125,6 +131,7 @@ public class StreamsResource {
     @Reads(query = {"from", "level", SINCE, AS})
     @LimitedRoles(Scope.READS_NAME)
     public void follow(
+            @Context HttpServletRequest request,
             @PathParam("name") String name,
             @HeaderParam(ReadParameters.LAST_EVENT_ID) String lastEventId,
             @QueryParam("lastEventId") String reconnected,

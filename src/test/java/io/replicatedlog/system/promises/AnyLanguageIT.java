@@ -195,6 +195,19 @@ class AnyLanguageIT {
                 .isEqualTo("second");
     }
 
+    /** Ctrl-C and systemd signal the program and the command. Here the program has ended before the command learns of its signal. */
+    @Test
+    void shouldCountNoAttemptIfASignalEndsTheProgramToo() throws IOException {
+        append("signalled", "work");
+        String job = script("(sleep 0.2; kill $PPID) &\nkill $$\n");
+
+        as("operator", Program.jar("consume", "signalled", "signalled", "--attempts", "1", "--", job), "log-admin")
+                .output(143);
+
+        assertThat(operate("consume", "signalled", "signalled", "--until-end", "--", "cat"))
+                .isEqualTo("work");
+    }
+
     @Test
     void shouldNeverOverdrawAnAccountThroughAFailOver() {
         assumeTrue(Command.succeeds("python3", "--version"), "needs python3");

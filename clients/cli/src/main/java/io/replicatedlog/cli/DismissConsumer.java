@@ -17,6 +17,6 @@ final class DismissConsumer extends ConsumerChange {
     String change(LogClient log) {
         shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
         new Consumers(log).dismiss(name);
-        return name + " has no failed or lost entries; failed:" + name + " keeps its records";
+        return name + " is no longer listed with failed or lost entries; failed:" + name + " keeps its records";
     }
 }

@@ -15,7 +15,15 @@ final class RetryConsumer extends ConsumerChange {
     @Override
     String change(LogClient log) {
         shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
-        long count = new Consumers(log).retry(name);
+        Consumers consumers = new Consumers(log);
+        long count = consumers.retry(name);
+        if (count == 0
+                && consumers
+                        .report(name)
+                        .filter(report -> report.status().mayHaveLost())
+                        .isPresent()) {
+            return name + " has no failed entries left in the log, but may have lost trimmed entries";
+        }
         return count == 0
                 ? name + " has no failed entries"
                 : name + " receives " + Words.count(count, "failed entry", "failed entries")

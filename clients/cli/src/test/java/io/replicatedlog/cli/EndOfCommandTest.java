@@ -172,7 +172,7 @@ class EndOfCommandTest {
                     Work.CHANGE,
                     true,
                     "keeps its records",
-                    "c has no failed or lost",
+                    "c is no longer listed",
                     "may take effect",
                     EndOfCommandTest::storePosition),
             new Row(

@@ -7,6 +7,7 @@ import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.json.MessageJson;
 import io.replicatedlog.client.internal.threads.CallStage;
 import io.replicatedlog.client.internal.threads.Completions;
+import io.replicatedlog.client.internal.threads.FullHeap;
 import io.replicatedlog.client.internal.threads.Stage;
 import java.util.Collections;
 import java.util.List;
@@ -44,6 +45,7 @@ final class Appender {
     private final Pace pace;
     private final BatchQueue unsent;
     private final AppendPermits permits;
+    private final FullHeap heap = new FullHeap();
 
     /** The number of appends for which the next request still waits. */
     private int expected;
@@ -132,6 +134,9 @@ final class Appender {
 
     /** @param atomicMessages 0 for a single message */
     private CompletableFuture<Appended> append(byte[] json, String stream, AppendOptions options, int atomicMessages) {
+        if (heap.wasFull()) {
+            repeatPending();
+        }
         CallStage<Appended> stage = new CallStage<>(completions);
         long deadlineMs = nodes.time().nowMs() + limits.timeoutMs();
         Optional<Pending> next;
@@ -314,6 +319,20 @@ final class Appender {
                                                                 new IllegalStateException("The client has lost it"))));
                             }
                         }));
+    }
+
+    /** Any thread may have dropped a step of the pending request. Its keys make it safe to send it again. */
+    private void repeatPending() {
+        Optional<Call> doubtful = currentCall();
+        proceed(() -> {
+            if (pending != null && doubtful.equals(Optional.of(pending.call()))) {
+                pending.batches().forEach(MessageBatch::markMayBeStored);
+                unsent.putBack(pending.batches());
+                pending = null;
+            }
+            expected = 0;
+        });
+        doubtful.ifPresent(call -> call.abort(Reason.NODES, "The heap was full"));
     }
 
     private synchronized boolean isPending(Pending request) {

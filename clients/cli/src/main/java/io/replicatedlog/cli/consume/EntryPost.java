@@ -38,6 +38,9 @@ public final class EntryPost implements Receiver {
     /** The end of the pause that the service has asked for, by {@link System#nanoTime}. */
     private volatile long pausedUntilNanos = System.nanoTime();
 
+    /** A rewind ends the pause. */
+    private volatile long pausedGeneration;
+
     /**
      * @param tls empty for the authorities of Java
      * @throws IllegalArgumentException if the URL is malformed
@@ -71,7 +74,8 @@ public final class EntryPost implements Receiver {
 
     @Override
     public void handle(Delivery entry) throws Unhandled, InterruptedException {
-        if (stopping.await(pausedUntilNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        long pauseNanos = entry.generation() == pausedGeneration ? pausedUntilNanos - System.nanoTime() : 0;
+        if (stopping.await(pauseNanos, TimeUnit.NANOSECONDS)) {
             throw new Unhandled("the command stops");
         }
         ResponseInfo answer = send(request(entry));
@@ -82,9 +86,13 @@ public final class EntryPost implements Receiver {
                     .map(EntryPost::pause)
                     .orElse(Duration.ZERO);
             pausedUntilNanos = System.nanoTime() + pause.toNanos();
+            pausedGeneration = entry.generation();
             throw new Unhandled("the service answered with status " + status
                     + (status / 100 == 3 ? ", and consume follows no redirect" : "")
-                    + (pause.isZero() ? "" : ", and asks for a pause of " + pause.toSeconds() + " s"));
+                    + (pause.isZero()
+                            ? ""
+                            : ", and asks for a pause of " + pause.toSeconds()
+                                    + " s, for which the next request waits"));
         }
     }
 
@@ -143,8 +151,8 @@ public final class EntryPost implements Receiver {
     /** @return zero for a value that is neither seconds nor a date */
     private static Duration pause(String retryAfter) {
         try {
-            long seconds = retryAfter.matches("[0-9]{1,18}")
-                    ? Long.parseLong(retryAfter)
+            long seconds = retryAfter.matches("[0-9]+")
+                    ? (long) Double.parseDouble(retryAfter)
                     : ZonedDateTime.parse(retryAfter, RFC_1123_DATE_TIME).toEpochSecond()
                             - Instant.now().getEpochSecond();
             return Duration.ofSeconds(Math.max(0, Math.min(seconds, MAX_RETRY_AFTER.toSeconds())));

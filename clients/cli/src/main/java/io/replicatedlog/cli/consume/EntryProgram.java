@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -22,6 +24,13 @@ import java.util.stream.Stream;
 /** Runs a program for each entry, without a shell. The program writes to the command's own output. */
 public final class EntryProgram implements Receiver {
 
+    /** The statuses after SIGHUP, SIGINT and SIGTERM. Ctrl-C and systemd send such a signal to the command, too. */
+    private static final Set<Integer> STOPPED = Set.of(129, 130, 143);
+
+    /** The time in which the command learns of its own signal. A failure during a stop counts as no attempt. */
+    private static final long SIGNAL_MS = 1_000;
+
+    private final CountDownLatch stopping = new CountDownLatch(1);
     private final List<String> command;
     private final Map<String, String> environment;
     private final Duration limit;
@@ -90,6 +99,9 @@ public final class EntryProgram implements Receiver {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new Unhandled("the program was killed after " + limit.toSeconds() + " s (--handler-timeout)");
             }
+            if (STOPPED.contains(process.exitValue())) {
+                stopping.await(SIGNAL_MS, TimeUnit.MILLISECONDS);
+            }
             if (process.exitValue() != 0) {
                 throw new Unhandled("the program ended with status " + process.exitValue());
             }
@@ -108,6 +120,11 @@ public final class EntryProgram implements Receiver {
         } catch (IOException e) {
             // The program has closed its input; its status decides.
         }
+    }
+
+    @Override
+    public void stopWaiting() {
+        stopping.countDown();
     }
 
     @Override

@@ -187,8 +187,8 @@ public final class Consumers {
                     + " and ends at " + last.committed());
         }
         return new StoredPosition(
-                streams.orElseGet(
-                        () -> required(name, old, ", or give its streams").streams()),
+                streams.orElseGet(() ->
+                        required(name, old, ", or give its streams (--streams)").streams()),
                 offset,
                 nextGeneration(last, old),
                 old.map(StoredPosition::owner).orElse(""),

@@ -1,12 +1,19 @@
 package io.replicatedlog.client.internal.threads;
 
 import java.lang.ref.SoftReference;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Notices that the heap was full, on whichever thread. Java clears all soft references before it throws an
  * {@link OutOfMemoryError}, and otherwise keeps one that is used every second. Thread-safe.
  */
 public final class FullHeap {
+
+    static {
+        // Threads pause after a lack of memory. Their first use of this class would need memory itself, and end the
+        // thread.
+        LockSupport.parkNanos(0);
+    }
 
     private volatile SoftReference<Object> canary = new SoftReference<>(new Object());
 
