@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -232,6 +233,14 @@ class ArchitectureTest {
             .resideInAnyPackage(DEPENDENCIES.keySet().stream()
                     .map(ArchitectureTest::classesOf)
                     .toArray(String[]::new));
+
+    /** With the platform's proxy in such a field, a HEAD request fails after some GET requests. A parameter has no proxy. */
+    @ArchTest
+    static final ArchRule A_REQUEST_IS_A_PARAMETER = noFields()
+            .that()
+            .areAnnotatedWith("jakarta.ws.rs.core.Context")
+            .should()
+            .haveRawType("jakarta.servlet.http.HttpServletRequest");
 
     @ArchTest
     static final ArchRule RECORDS_NEED_NO_FILES = noClasses()

@@ -82,10 +82,12 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
                 new IllegalStateException("The application has stopped; the log may or may not have the message");
         unanswered.forEach(answer -> answer.completeExceptionally(reason));
         if (failedInStop.get() > 0) {
-            LOG.log(
-                    WARNING,
-                    () -> "Channel " + channel + " stops; " + failedInStop
-                            + " messages got a nack, and may not be in the log");
+            String line = "Channel " + channel + " stops; " + failedInStop
+                    + " messages got a nack, and may not be in the log";
+            LOG.warning(line);
+            if (Logger.getLogger("").getHandlers().length == 0) { // Java removes them when the process begins to end
+                System.err.println(line);
+            }
         }
     }
 

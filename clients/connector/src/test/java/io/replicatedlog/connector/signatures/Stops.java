@@ -58,7 +58,7 @@ public class Stops {
 
     private CompletionStage<Void> count() {
         if (answered.incrementAndGet() == MESSAGES) {
-            LOG.info("All messages have an answer");
+            System.out.println("All messages have an answer"); // Java has closed the loggers
         }
         return completedFuture(null);
     }
