@@ -163,6 +163,7 @@ public class ReplicationBean {
             @Override
             public void primaryChanged() {
                 primaryListeners.forEach(Runnable::run);
+                threads.execute(ReplicationBean.this::openClients);
             }
 
             @Override
@@ -170,6 +171,16 @@ public class ReplicationBean {
                 elections.count(isWon);
             }
         };
+    }
+
+    /** The first REST client of a kind takes a fifth of a second to build, which must not be a part of a fail-over. */
+    private void openClients() {
+        node.storage().identity().load().members().stream()
+                .flatMap(members -> members.without(new Member(config.url())).stream())
+                .forEach(member -> {
+                    peers.peer(member);
+                    heartbeats.probe(member);
+                });
     }
 
     /** Takes part in the cluster from now on; called once. */

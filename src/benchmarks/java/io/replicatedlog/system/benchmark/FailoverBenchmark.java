@@ -87,7 +87,9 @@ class FailoverBenchmark {
             }
             gap = Duration.ofNanos(System.nanoTime() - startedAt);
         }
+        boolean isRestarted = !primary.isRunning();
         cluster.heal();
+        Pause.ofMs(isRestarted ? 3_000 : 0); // the new process compiles
         return gap;
     }
 
