@@ -47,7 +47,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
 
     /** Members of an append's body that are not conditions. */
     private static final Set<String> OTHER_MEMBERS =
-            Set.of("message", "messages", "entries", "stream", "w", "timeoutMs");
+            Set.of("message", "data", "messages", "entries", "stream", "w", "timeoutMs");
 
     /**
      * Headers (separated by {@code &}) or a member of the body, and the status on each of the routes. The stream S has one entry, whose
