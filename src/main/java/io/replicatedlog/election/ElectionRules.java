@@ -685,14 +685,20 @@ final class ElectionRules {
 
     // --- 9. A primary that cannot continue steps down, or transfers its leadership
 
-    /** This node is the primary at this tick. After its epoch, another node has one time-out to start the next one. */
-    synchronized void leads() {
+    /**
+     * This node is the primary at this tick. After its epoch, another node has one time-out to start the next one.
+     *
+     * @return whether it comes back from a pause; the caller must then call every secondary at once
+     */
+    synchronized boolean leads() {
         long nowMs = clock.nowMs();
-        if (nowMs - ledMs >= timeoutMs) {
+        boolean wasPaused = nowMs - ledMs >= timeoutMs;
+        if (wasPaused) {
             inDoubtUntilMs = nowMs + 2 * tickMs();
         }
         ledMs = nowMs;
         restartTimer(timeoutMs);
+        return wasPaused;
     }
 
     /**

@@ -204,7 +204,9 @@ public final class Leadership implements Replica.Listener {
     }
 
     private void tickAsPrimary(Optional<String> unhealthy) {
-        rules.leads();
+        if (rules.leads()) {
+            parts.replication().callAgain();
+        }
         recordPrimary(); // the testing API creates a new log and epoch without an event
         membership.recordChanges();
         if (rules.mustStepDown(unhealthy.isEmpty())) {

@@ -46,8 +46,10 @@ class FailOverTimeTest {
     void shouldTakeNoAppendAfterAPauseUntilItKnowsOfItsSuccessor() {
         forEachSeed(nodes -> {
             nodes.primary.machine.pause();
+            nodes.cluster.nodes.forEach(node -> nodes.cluster.wire(node, nodes.primary).block(true)); // only its own calls tell
             nodes.run.time.runFor(3 * TIMEOUT_MS);
             nodes.primary.machine.resume();
+            assertThat(nodes.primary.isPrimary()).isTrue();
 
             for (int ms = 0; ms < TIMEOUT_MS && nodes.primary.isPrimary(); ms++) {
                 assertThat(nodes.primary.process().leadership().mayBeDeposed())

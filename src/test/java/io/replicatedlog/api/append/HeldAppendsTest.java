@@ -116,6 +116,7 @@ class HeldAppendsTest implements HeldAppends.Node {
         Random random = new Random(1);
         for (int append = 0; append < 2_000; append++) {
             int[] copies = {0};
+            expectsPrimary = true;
             primary = submission -> {
                 AppendCondition condition = submission.items().get(0).request().condition();
                 int fate = random.nextInt(8);
