@@ -153,3 +153,26 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="ReplicatedLogErasureStuck", alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{instance="stuck"}', value: 1}]
+
+  - name: one disk fills within a day, one within a week, and retention keeps one level
+    interval: 5m
+    input_series:
+      - {series: 'replicatedlog_disk_free_bytes{instance="soon"}', values: 2000-10x60}
+      - {series: 'replicatedlog_disk_free_bytes{instance="later"}', values: 20000-10x60}
+      - {series: 'replicatedlog_disk_free_bytes{instance="level"}', values: 2000-10x11 2000-10x11 2000-10x11 2000-10x11 2000-10x11}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogDiskFillsUp", alertstate="firing"})
+        eval_time: 4h
+        exp_samples: [{labels: '{instance="soon"}', value: 1}]
+
+  - name: backups have stopped before a restart, continue at another node, or have never run
+    interval: 5m
+    input_series:
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="stopped", instance="a"}', values: 60x12 NaN NaN}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="moved", instance="a"}', values: 60x340}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="moved", instance="b"}', values: 60+300x340}
+      - {series: 'replicatedlog_last_backup_timestamp_seconds{namespace="never", instance="a"}', values: NaN NaN NaN}
+    promql_expr_test:
+      - expr: count by (namespace) (ALERTS{alertname="ReplicatedLogBackupOverdue", alertstate="firing"})
+        eval_time: 27h
+        exp_samples: [{labels: '{namespace="stopped"}', value: 1}]

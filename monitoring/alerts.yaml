@@ -140,6 +140,26 @@ groups:
           summary: Appends are refused because the disk of the primary is full
           description: Free disk space, or lower the retention. Appends resume by themselves.
 
+      # Retention frees whole files, so the trend needs hours. The second condition skips the first hour of a new node.
+      - alert: ReplicatedLogDiskFillsUp
+        expr: >-
+          predict_linear(replicatedlog_disk_free_bytes[6h], 24 * 3600) < 0
+          and replicatedlog_disk_free_bytes offset 1h
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "At this rate, the disk of {{ $labels.instance }} is full within a day"
+          description: "Enlarge the disk, or archive and trim the log: docs/archive.md"
+
+      # A node forgets its last backup when it restarts, so the rule looks back. A log that has never had a backup is silent.
+      - alert: ReplicatedLogBackupOverdue
+        expr: time() - max by (namespace, job) (max_over_time(replicatedlog_last_backup_timestamp_seconds[14d])) > 26 * 3600
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last complete backup is {{ $value | humanizeDuration }} old"
+          description: "Run replicated-log backup, and check its timer: docs/archive.md"
+
       - alert: ReplicatedLogAppendsRefused
         expr: sum by (instance, status) (rate(replicatedlog_appends_total{status=~"429|5.."}[5m])) > 0
         for: 5m

@@ -28,6 +28,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -109,6 +110,7 @@ public class StateGauges {
                 "The committed offset that this node knows: a majority has everything below it",
                 committed::get);
         gauge("replicatedlog.log.bytes", "The size of this node's log", log::sizeInBytes);
+        gauge("replicatedlog.disk.free.bytes", "The free space of the log's disk; NaN in memory", this::freeBytes);
         gauge("replicatedlog.scrubbed.bytes", "Bytes checked for damage since the start", storage::scrubbed);
         gauge("replicatedlog.repaired.segments", "Damaged segments repaired since the start", storage::repaired);
         gauge(
@@ -201,6 +203,14 @@ public class StateGauges {
                 "replicatedlog.secondary.healthy",
                 "1 while the secondary answers heartbeats",
                 status -> status.health() == Health.HEALTHY ? 1 : 0);
+    }
+
+    private double freeBytes() {
+        try {
+            return storage.disk().isPresent() ? storage.disk().get().usableBytes() : Double.NaN;
+        } catch (IOException e) {
+            return Double.NaN;
+        }
     }
 
     private void gauge(String name, String description, Supplier<Number> value) {

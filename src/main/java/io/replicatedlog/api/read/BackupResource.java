@@ -1,5 +1,7 @@
 package io.replicatedlog.api.read;
 
+import static io.replicatedlog.primary.ReplicationMeters.described;
+
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.http.BadRequestProblem;
@@ -19,6 +21,8 @@ import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.RequestRefusedException;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.GET;
@@ -36,6 +40,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.logging.Logger;
+import org.eclipse.microprofile.metrics.MetricRegistry;
 
 /**
  * {@code GET /api/v1/backup}: all committed entries as records, from any node. A majority confirms the end, unless the level is
@@ -67,6 +72,19 @@ public class BackupResource {
 
     @Inject
     private ReadAnswers answers;
+
+    @Inject
+    private MetricRegistry registry;
+
+    private volatile double completedSeconds = Double.NaN;
+
+    void register(@Observes Startup startup) {
+        registry.gauge(
+                described(
+                        "replicatedlog.last.backup.timestamp.seconds",
+                        "When this node has last sent a complete backup; NaN for never"),
+                () -> completedSeconds);
+    }
 
     @GET
     public void backup(
@@ -118,6 +136,7 @@ public class BackupResource {
         StreamingOutput output = out -> {
             try {
                 stream.write(out, hold::advance);
+                completedSeconds = Clock.SYSTEM.wallClockMs() / 1e3;
                 LOG.info(() -> "Backup completed: offsets [" + first + ", " + end + ")");
             } catch (IOException | RuntimeException e) {
                 LOG.info(() -> "Backup of offsets [" + first + ", " + end + ") failed: " + e.getMessage());

@@ -198,13 +198,25 @@ class OnlyTheJarIT {
     }
 
     @Test
-    void shouldHaveAUnitThatSystemdAccepts() throws Exception {
+    void shouldHaveUnitsThatSystemdAccepts() throws Exception {
         assumeTrue(
                 Files.exists(Path.of("/usr/bin/systemd-analyze")) && Files.exists(Path.of("/usr/bin/java")),
                 "systemd and Java are installed");
 
-        assertThat(Recipe.output(new ProcessBuilder("systemd-analyze", "verify", UNIT.toString())))
+        assertThat(Recipe.output(new ProcessBuilder("sh", "-c", "systemd-analyze verify systemd/*")))
                 .doesNotContain("replicated-log");
+    }
+
+    /** A template cannot include another unit, so it repeats all lines. */
+    @Test
+    void shouldRunAFurtherLogLikeTheFirstOneButInDirectoriesOfItsOwn() throws IOException {
+        String template = Files.readString(UNIT.resolveSibling("replicated-log@.service"));
+
+        assertThat(template.lines().filter(line -> line.matches("(State|Cache|Logs)Directory=.*")))
+                .hasSize(3)
+                .allMatch(line -> line.endsWith("-%i"));
+        assertThat(template.replaceAll("[- ]%i", "").replace("File=/", "File=-/"))
+                .endsWith(Files.readString(UNIT));
     }
 
     /** Copies the jar, and writes the launcher of the manual. */

@@ -63,6 +63,15 @@ public record BackupSource(
         }
     }
 
+    /** The first offset of the node's log; 0 if the node does not report it. */
+    long start() throws IOException {
+        try (NodeCall call = call("/api/v1/cluster")) {
+            return status(call) == HttpURLConnection.HTTP_OK
+                    ? member(call.text(), "start").map(Long::parseLong).orElse(0L)
+                    : 0;
+        }
+    }
+
     /**
      * The part of the backup that follows these contents, or the whole log. If the connection breaks, the stream just
      * ends; the missing end of the part shows the interruption.

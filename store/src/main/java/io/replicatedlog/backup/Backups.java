@@ -98,9 +98,7 @@ public record Backups(
         Consumer<Content> warning = content -> RetentionWarning.of(content, retentionMs, System.currentTimeMillis())
                 .ifPresent(notes);
         reached.accept("no entry was restored");
-        Consumer<Records> restoring = progress("Restoring")
-                .andThen(records -> reached.accept("the restore is interrupted at offset " + records.end() + "; empty "
-                        + directory + " before the next one"));
+        Consumer<Records> restoring = restoring(directory);
         Content restored;
         try {
             if (isStream(file)) {
@@ -118,6 +116,16 @@ public record Backups(
         } catch (DamagedBackupException e) {
             throw named(file, e);
         }
+        restored(directory, restored);
+    }
+
+    Consumer<Records> restoring(Path directory) {
+        return progress("Restoring")
+                .andThen(records -> reached.accept("the restore is interrupted at offset " + records.end() + "; empty "
+                        + directory + " before the next one"));
+    }
+
+    void restored(Path directory, Content restored) {
         reached.accept("the restore is complete");
         results.accept(entries(directory + " now has", restored));
     }
@@ -172,7 +180,7 @@ public record Backups(
         return file.equals(STANDARD) ? in : new FileInputStream(file);
     }
 
-    private Consumer<Records> progress(String what) {
+    Consumer<Records> progress(String what) {
         ProgressLines lines = new ProgressLines(progress);
         return records -> lines.offer(what, records);
     }

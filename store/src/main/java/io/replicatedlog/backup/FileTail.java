@@ -47,7 +47,7 @@ final class FileTail extends OutputStream {
         if (out == null) {
             isNew = Files.notExists(file);
             out = FileChannel.open(file, Set.of(CREATE, WRITE), OwnerOnly.file(file));
-            lock();
+            lock(out, file);
             if (out.size() != size) {
                 throw new IOException("Another process has written to " + file + " meanwhile; it is left as it is");
             }
@@ -70,7 +70,7 @@ final class FileTail extends OutputStream {
      * Locks the file, because two transfers into one file would damage it; for example, two nightly backups of which
      * the first takes long.
      */
-    private void lock() throws IOException {
+    static void lock(FileChannel out, Path file) throws IOException {
         boolean isLocked;
         try {
             isLocked = out.tryLock() != null;

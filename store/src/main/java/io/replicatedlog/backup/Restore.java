@@ -91,6 +91,21 @@ public final class Restore {
         });
     }
 
+    /** Restores an archive, which must have no gap, from an offset on. Fails as for a file. */
+    static Content run(Archive archive, long from, Path directory, Consumer<Records> progress) throws IOException {
+        return run(directory, progress, filling -> {
+            Content[] content = new Content[1];
+            archive.read(Archive.Selection.from(from), (previousEpoch, records) -> {
+                if (content[0] == null) {
+                    content[0] = Content.startingWith(new Part(archive.log(), from, previousEpoch, 1));
+                }
+                filling.append(content[0], records);
+                content[0] = content[0].with(records);
+            });
+            return content[0];
+        });
+    }
+
     private static Content run(Path directory, Consumer<Records> progress, Source source) throws IOException {
         OwnerOnly.createDirectory(directory);
         requireEmpty(directory); // before the lock, which is a new file

@@ -81,18 +81,7 @@ public final class Salvage {
         // A lower epoch was left by an interrupted truncation.
         if (records.first() < end && records.epochAt(records.first()) >= content.lastEpoch()) {
             fillBefore(records.headerAt(records.first()));
-            append(records.end() <= end ? records : before(records, end));
-        }
-    }
-
-    private static Records before(Records records, long end) throws IOException {
-        ByteBuffer bytes = records.bytes();
-        try {
-            return Records.parse(
-                    records.first(),
-                    bytes.limit(bytes.limit() - records.from(end).sizeInBytes()));
-        } catch (CorruptRecordException e) {
-            throw new IOException("The intact entries do not fit together at offset " + end, e);
+            append(records.before(Math.min(end, records.end())));
         }
     }
 

@@ -11,11 +11,16 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Fetches a backup from a node, or the part that a file lacks. Resumes an interrupted transfer. */
+/** Fetches a backup from a node, or the part that a file or an archive lacks. Resumes an interrupted transfer. */
 final class Save {
 
     private final BackupSource node;
     private final Consumer<Records> progress;
+
+    @FunctionalInterface
+    private interface Receiver {
+        void receive(Content before, Records records) throws IOException;
+    }
 
     /** @param progress receives all records as they arrive */
     Save(BackupSource node, Consumer<Records> progress) {
@@ -49,7 +54,7 @@ final class Save {
         }
         try (OutputStream out =
                 new FileTail(file, before.map(Content::soundBytes).orElse(0L), size)) {
-            return fetch(before, out);
+            return fetch(before, out, (held, records) -> {});
         }
     }
 
@@ -59,7 +64,49 @@ final class Save {
      * @throws IOException as {@link #to}; the stream then has an interrupted backup
      */
     Content to(OutputStream out) throws IOException {
-        return fetch(Optional.empty(), out);
+        return fetch(Optional.empty(), out, (held, records) -> {});
+    }
+
+    /**
+     * Adds to an archive what it lacks.
+     *
+     * @param acceptsGaps whether to continue although entries were trimmed, or parts are lost
+     * @return the log and the end of the archive
+     */
+    Content to(ArchiveWriter archive, Path directory, boolean acceptsGaps) throws IOException {
+        Optional<Content> before = Optional.empty();
+        if (archive.found().isPresent()) {
+            Archive found = archive.found().get();
+            if (node.log().filter(id -> !id.equals(found.log())).isPresent()) {
+                throw new ArchiveException(
+                        directory + " is an archive of another log, " + found.log() + "; " + node.url()
+                                + " has a new one, as after a restore or a wipe. Keep this archive, and save the log to a new one");
+            }
+            for (Gap gap : found.gaps()) {
+                if (acceptsGaps && !found.isAccepted(gap)) {
+                    archive.accept(gap);
+                }
+            }
+            long start = node.start();
+            if (start > found.end() && !acceptsGaps) {
+                throw new ArchiveException("The log has trimmed " + new Gap(found.log(), found.end(), start).entries()
+                        + ", which " + directory + " lacks; to continue with that gap, use --accept-gap");
+            }
+            before = start > found.end() ? Optional.empty() : Optional.of(found.tail());
+        }
+        Content content = fetch(before, OutputStream.nullOutputStream(), (held, records) -> {
+            if (archive.found()
+                    .filter(found -> !found.log().equals(held.log()) || records.first() < found.end())
+                    .isPresent()) {
+                throw new ArchiveException("The log was replaced during the backup; " + directory + " is unchanged");
+            }
+            if (records.first() > archive.end()) {
+                archive.accept(new Gap(held.log(), archive.end(), records.first()));
+            }
+            archive.add(held.log(), held.lastEpoch(), records);
+        });
+        archive.finish();
+        return content;
     }
 
     private void requireSameLog(Path file, UUID log) throws IOException {
@@ -71,16 +118,21 @@ final class Save {
     }
 
     /** Resumes the transfer as long as each attempt brings more entries. */
-    private Content fetch(Optional<Content> before, OutputStream out) throws IOException {
+    private Content fetch(Optional<Content> before, OutputStream out, Receiver receiver) throws IOException {
         Optional<Content> held = before;
         while (true) {
-            BackupReader part;
+            BackupReader[] reader = new BackupReader[1];
             try (InputStream in = node.open(held)) {
-                part = new BackupReader(in, held, progress::accept, out);
-                part.read();
+                BackupFile.Reader passOn = records -> {
+                    progress.accept(records);
+                    receiver.receive(reader[0].content().orElseThrow(), records);
+                };
+                reader[0] = new BackupReader(in, held, passOn, out);
+                reader[0].read();
             } finally {
                 out.flush();
             }
+            BackupReader part = reader[0];
             Optional<Content> now = part.content();
             if (part.finished().isPresent()) {
                 return now.orElseThrow();

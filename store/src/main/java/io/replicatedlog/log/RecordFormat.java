@@ -224,6 +224,10 @@ public final class RecordFormat {
         return buffer.getLong(position + 16);
     }
 
+    static long timestamp(ByteBuffer buffer, int position) {
+        return buffer.getLong(position + 24);
+    }
+
     static int group(ByteBuffer buffer, int position) {
         return buffer.getInt(position + 32);
     }
@@ -255,7 +259,7 @@ public final class RecordFormat {
         return new Entry(
                 offset(buffer, position),
                 epoch(buffer, position),
-                buffer.getLong(position + 24),
+                timestamp(buffer, position),
                 group(buffer, position),
                 new String(text, 0, keyLength, UTF_8),
                 stream == null ? "" : stream,

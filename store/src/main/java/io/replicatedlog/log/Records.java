@@ -194,6 +194,11 @@ public final class Records implements Iterable<Entry> {
         return RecordFormat.stream(bytes, position(offset));
     }
 
+    /** The time of the entry at {@code offset}, which must be in this sequence. */
+    public long timestampAt(long offset) {
+        return RecordFormat.timestamp(bytes, position(offset));
+    }
+
     /** The kind of the entry at {@code offset}, which must be in this sequence. */
     public Entry.Kind kindAt(long offset) {
         return RecordFormat.kind(bytes, position(offset));
@@ -299,6 +304,11 @@ public final class Records implements Iterable<Entry> {
             return empty(offset);
         }
         return between(offset, end());
+    }
+
+    /** The records before {@code offset}, without copying; {@code offset} must be between first and end. */
+    public Records before(long offset) {
+        return offset == end() ? this : offset == first ? empty(first) : between(first, offset);
     }
 
     /** At least one record. */

@@ -1,5 +1,7 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.Archive;
+import io.replicatedlog.backup.FileNames;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -10,7 +12,7 @@ final class CheckBackup implements Callable<Integer> {
 
     private final Shell shell;
 
-    @Parameters(paramLabel = "FILE", description = "The backup; - for standard input.")
+    @Parameters(paramLabel = "FILE", description = "A file, an archive, or - for standard input.")
     String file;
 
     CheckBackup(Shell shell) {
@@ -19,7 +21,11 @@ final class CheckBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        shell.backups(file, Shell.IN, shell::show).check(file);
+        if (Archive.isMeant(file)) {
+            shell.archives(shell::show).check(FileNames.path(file));
+        } else {
+            shell.backups(file, Shell.IN, shell::show).check(file);
+        }
         return 0;
     }
 }

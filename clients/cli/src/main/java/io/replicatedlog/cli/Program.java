@@ -40,6 +40,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             SaveBackup.class,
             CheckBackup.class,
             RestoreBackup.class,
+            CopyBackup.class,
             SalvageDirectory.class,
             Audit.class,
             PrintCompletion.class

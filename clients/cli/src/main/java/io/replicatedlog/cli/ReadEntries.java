@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.Archive;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
@@ -7,7 +8,12 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.StreamName;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.OffsetDateTime;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +74,9 @@ final class ReadEntries implements Callable<Integer> {
             description = "linearizable (default), or committed, which needs no majority.")
     ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
+    @Option(names = "--backup", paramLabel = "FILE", description = "Read this backup file or archive, and no node.")
+    Path backup;
+
     /** Until the first entry, a reader from the start expects that older entries are trimmed. */
     private volatile boolean isAtStart;
 
@@ -76,9 +85,13 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws InterruptedException, ExecutionException {
+    public Integer call() throws InterruptedException, ExecutionException, IOException {
         if (since != null && !"start".equals(from) || until != null && isFollowing) {
             throw connection.misuse("--since cannot be combined with --from, nor --until with --follow");
+        }
+        if (backup != null) {
+            readBackup();
+            return 0;
         }
         try (LogClient log = connection.client().build();
                 Lines out = shell.lines()) {
@@ -100,6 +113,33 @@ final class ReadEntries implements Callable<Integer> {
             }
         }
         return 0;
+    }
+
+    private void readBackup() throws IOException {
+        if (isFollowing || !connection.urls.isEmpty() || !from.matches("start|[0-9]{1,18}")) {
+            throw connection.misuse("--backup cannot be combined with --follow or --url, and its --from is an offset");
+        }
+        if (streams != null && !StreamName.isPattern(streams)) {
+            throw connection.misuse("STREAM must be the name of a stream, or a prefix and *");
+        }
+        Archive.Selection selection = new Archive.Selection(
+                from.equals("start") ? 0 : Long.parseLong(from),
+                since == null ? Long.MIN_VALUE : since.toInstant().toEpochMilli(),
+                until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli());
+        try (Lines out = shell.lines()) {
+            shell.ending().reached(() -> progress(out));
+            ArchivedEntries entries =
+                    new ArchivedEntries(Optional.ofNullable(streams), selection, entry -> write(entry, out));
+            entries.read(backup, shell::note);
+            noteErased(entries.lacksErased(), out);
+        }
+    }
+
+    private void noteErased(boolean lacksErased, Lines out) {
+        if (lacksErased) {
+            out.flush();
+            shell.note("Erased entries of " + streams + " are left out");
+        }
     }
 
     private static String progress(Lines out) {
@@ -144,10 +184,7 @@ final class ReadEntries implements Callable<Integer> {
             lacksErased |= page.erased();
         }
         page.entries().forEach(entry -> write(entry, out));
-        if (lacksErased) {
-            out.flush();
-            shell.note("Erased entries of " + streams + " are left out");
-        }
+        noteErased(lacksErased, out);
     }
 
     /** Keeps pages of long messages small. */
@@ -188,7 +225,26 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     private void write(FeedEvent.Entry entry, Lines out) {
-        if (hasData && entry.data().isPresent()) {
+        Entry.Kind kind =
+                entry.erased() ? Entry.Kind.ERASED : entry.erasure() ? Entry.Kind.ERASURE : Entry.Kind.MESSAGE;
+        write(
+                new Entry(
+                        entry.offset(),
+                        entry.epoch(),
+                        entry.timestamp(),
+                        0,
+                        "",
+                        entry.stream(),
+                        0,
+                        entry.message(),
+                        kind,
+                        entry.by()),
+                out);
+    }
+
+    private void write(Entry entry, Lines out) {
+        if (hasData
+                && new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data().isPresent()) {
             // The sender's characters stay. In valid JSON, line ends are white space.
             String head = json(entry, false);
             out.write(
@@ -197,12 +253,14 @@ final class ReadEntries implements Callable<Integer> {
                     entry.offset() + 1);
         } else {
             out.write(
-                    isJson || hasData ? json(entry, true) : entry.erased() ? ERASED : entry.message(),
+                    isJson || hasData
+                            ? json(entry, true)
+                            : entry.kind() == Entry.Kind.ERASED ? ERASED : entry.message(),
                     entry.offset() + 1);
         }
     }
 
-    private static String json(FeedEvent.Entry entry, boolean hasMessage) {
+    private static String json(Entry entry, boolean hasMessage) {
         return JsonLine.of(json -> {
             json.write("offset", entry.offset()).write("epoch", entry.epoch()).write("timestamp", entry.timestamp());
             if (hasMessage) {
@@ -211,13 +269,13 @@ final class ReadEntries implements Callable<Integer> {
             if (!entry.stream().isEmpty()) {
                 json.write("stream", entry.stream());
             }
-            if (!entry.by().isEmpty()) {
-                json.write("by", entry.by());
+            if (!entry.writer().isEmpty()) {
+                json.write("by", entry.writer());
             }
-            if (entry.erased()) {
+            if (entry.kind() == Entry.Kind.ERASED) {
                 json.write("erased", true);
             }
-            if (entry.erasure()) {
+            if (entry.kind() == Entry.Kind.ERASURE) {
                 json.write("erasure", true);
             }
         });

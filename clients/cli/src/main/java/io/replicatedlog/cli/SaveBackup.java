@@ -1,8 +1,12 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.Archive;
+import io.replicatedlog.backup.ArchiveException;
 import io.replicatedlog.backup.BackupSource;
+import io.replicatedlog.backup.FileNames;
 import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -11,15 +15,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "backup", description = "Back up the log while it runs. Extends an existing file.")
+@Command(name = "backup", description = "Back up the log while it runs. Extends an existing file or archive.")
 final class SaveBackup implements Callable<Integer> {
+
+    private static final long MIN_PAUSE_MS = 1_000;
 
     private final Shell shell;
 
     @Mixin
     Connection connection;
 
-    @Parameters(paramLabel = "FILE", description = "The backup; - for standard output.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "A file; - for standard output; or an archive: a directory, or a new name that ends with /.")
     String file;
 
     @Option(
@@ -28,14 +36,54 @@ final class SaveBackup implements Callable<Integer> {
             description = "linearizable (default), or committed, which needs no majority.")
     ReadLevel level = ReadLevel.LINEARIZABLE;
 
+    @Option(
+            names = {"-f", "--follow"},
+            description = "Extend an archive again and again, and wait for nodes that stop answering.")
+    boolean isFollowing;
+
+    @Option(names = "--every", paramLabel = "AGE", description = "The pause of --follow, like 10s or 1h. Default: 5m.")
+    String every = "5m";
+
+    @Option(
+            names = "--accept-gap",
+            description = "Continue an archive although entries were trimmed, or parts are lost.")
+    boolean isGapAccepted;
+
     SaveBackup(Shell shell) {
         this.shell = shell;
     }
 
     @Override
-    public Integer call() throws IOException {
-        shell.backups(file, Shell.OUT, shell::print).save(this::source, file);
+    public Integer call() throws IOException, InterruptedException {
+        Duration pause = Age.of("--every", every, connection);
+        if (Archive.isMeant(file)) {
+            shell.print(extend(isGapAccepted));
+            while (isFollowing) {
+                Thread.sleep(Math.max(pause.toMillis(), MIN_PAUSE_MS));
+                extendAgain();
+            }
+        } else if (isFollowing || isGapAccepted) {
+            throw connection.misuse(
+                    "--follow and --accept-gap need an archive: a directory, or a new name that ends with /");
+        } else {
+            shell.backups(file, Shell.OUT, shell::print).save(this::source, file);
+        }
         return 0;
+    }
+
+    private String extend(boolean acceptsGaps) throws IOException {
+        return shell.archives(shell::print).save(source(), FileNames.path(file), acceptsGaps);
+    }
+
+    /** Only a fault of the archive ends the command. A later gap needs the operator's consent again. */
+    private void extendAgain() throws ArchiveException {
+        try {
+            shell.progress(extend(false));
+        } catch (ArchiveException e) {
+            throw e;
+        } catch (IOException | CommandFailure e) {
+            shell.complain(shell.explain(e) + "; trying again in " + every);
+        }
     }
 
     private BackupSource source() {

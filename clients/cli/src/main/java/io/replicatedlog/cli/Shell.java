@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.backup.Archives;
 import io.replicatedlog.backup.Backups;
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.backup.ProgressLines;
@@ -206,6 +207,11 @@ record Shell(
         ending.reached(() -> "the output is incomplete after " + Words.count(lines.writtenLines(), "line", "lines"));
         ending.onSignal(FLUSH_LIMIT, lines::close);
         return lines;
+    }
+
+    /** @param results {@link #print} or {@link #show} */
+    Archives archives(Consumer<String> results) {
+        return new Archives(new Backups(in, out, results, this::note, this::progress, ending::reached));
     }
 
     /**

@@ -1,8 +1,10 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.ArchiveException;
 import io.replicatedlog.cli.audit.Words;
 import jakarta.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
@@ -11,7 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "trim", description = "Delete the entries before an offset.")
+@Command(name = "trim", description = "Delete the entries before an offset, or the old ones that an archive has.")
 final class Trim implements Callable<Integer> {
 
     private static final String NOTHING_DELETED = "nothing was deleted";
@@ -21,8 +23,17 @@ final class Trim implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(paramLabel = "OFFSET", description = "The first entry to keep.")
-    long before;
+    @Parameters(arity = "0..1", paramLabel = "OFFSET", description = "The first entry to keep.")
+    Long offset;
+
+    @Option(
+            names = "--archived",
+            paramLabel = "ARCHIVE",
+            description = "Delete only entries that this archive has intact.")
+    Path archive;
+
+    @Option(names = "--keep", paramLabel = "AGE", description = "With --archived: keep younger entries, like 30d.")
+    String keep;
 
     @Option(
             names = {"-y", "--yes"},
@@ -35,12 +46,16 @@ final class Trim implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (before < 0) {
+        if ((offset == null) == (archive == null) || (archive == null) != (keep == null)) {
+            throw connection.misuse("Give either OFFSET, or --archived with --keep");
+        }
+        if (offset != null && offset < 0) {
             throw connection.misuse("OFFSET must be at least 0");
         }
         shell.ending().reached(NOTHING_DELETED);
         AdminCalls calls = new AdminCalls(shell, connection);
         AdminCalls.Answer state = calls.state();
+        long before = offset == null ? archivedBefore(calls, state.body()) : offset;
         long oldStart = start(state.body());
         long end = state.body().getJsonNumber("end").longValue();
         // The trim is repeated until its entries are committed, so it must not name entries that are still to come.
@@ -62,6 +77,22 @@ final class Trim implements Callable<Integer> {
         awaitSecondaries(calls, start);
         shell.print("Deleted " + Words.count(count, "entry", "entries") + ". The log starts at offset " + start);
         return 0;
+    }
+
+    private long archivedBefore(AdminCalls calls, JsonObject state) throws IOException, InterruptedException {
+        long keptMs =
+                System.currentTimeMillis() - Age.of("--keep", keep, connection).toMillis();
+        String log = state.getString("logId", "");
+        long before;
+        try {
+            before = shell.archives(shell::print).archivedBefore(archive, log, start(state), keptMs);
+        } catch (ArchiveException e) {
+            throw new CommandFailure(e.getMessage() + "; " + NOTHING_DELETED, e);
+        }
+        if (!calls.state().body().getString("logId", "").equals(log)) { // the check may have taken long
+            throw new CommandFailure("The log was replaced meanwhile; " + NOTHING_DELETED);
+        }
+        return before;
     }
 
     /** Waits for the given nodes that answer and follow a primary, so that the next read sees the trim. */

@@ -1,6 +1,6 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.backup.BackupFile;
+import io.replicatedlog.backup.Archive;
 import io.replicatedlog.cli.audit.Comparison;
 import io.replicatedlog.cli.audit.Comparison.Verdict;
 import io.replicatedlog.cli.audit.Evidence;
@@ -19,19 +19,15 @@ import io.replicatedlog.client.LogException;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.log.Entry;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,10 +45,6 @@ final class VerifyLog implements Callable<Integer> {
     private static final int DIFFERS = 1;
     private static final int UNKNOWN = 3;
 
-    private static final Pattern AGE = Pattern.compile("([0-9]{1,9})([smhd])");
-    private static final Map<String, Duration> UNITS = Map.of(
-            "s", Duration.ofSeconds(1), "m", Duration.ofMinutes(1), "h", Duration.ofHours(1), "d", Duration.ofDays(1));
-
     private final Shell shell;
 
     @Mixin
@@ -61,7 +53,7 @@ final class VerifyLog implements Callable<Integer> {
     @Parameters(paramLabel = "EVIDENCE", description = "The directory of audit init.")
     Path directory;
 
-    @Option(names = "--backup", paramLabel = "FILE", description = "Compare this backup, and no node.")
+    @Option(names = "--backup", paramLabel = "FILE", description = "Compare this backup file or archive, and no node.")
     Path backup;
 
     @Option(
@@ -98,7 +90,7 @@ final class VerifyLog implements Callable<Integer> {
             throw connection.misuse("Give either --backup or --url");
         }
         if (sealedWithin != null) {
-            Duration limit = age("--sealed-within", sealedWithin);
+            Duration limit = Age.of("--sealed-within", sealedWithin, connection);
             // A time in the future would never become overdue.
             isOverdue = Optional.of(
                     time -> Duration.between(time, Instant.now()).abs().compareTo(limit) > 0);
@@ -117,15 +109,8 @@ final class VerifyLog implements Callable<Integer> {
     private long keptSinceMs() {
         return keep == null
                 ? Long.MAX_VALUE
-                : System.currentTimeMillis() - age("--keep", keep).toMillis();
-    }
-
-    private Duration age(String option, String value) {
-        Matcher age = AGE.matcher(value);
-        if (!age.matches()) {
-            throw connection.misuse(option + " must be a number and a unit, like 90d, 12h, 30m or 10s");
-        }
-        return UNITS.get(age.group(2)).multipliedBy(Long.parseLong(age.group(1)));
+                : System.currentTimeMillis()
+                        - Age.of("--keep", keep, connection).toMillis();
     }
 
     private int verify(List<String> copies, long keptSinceMs, Optional<VerifierKey> key) throws IOException {
@@ -244,40 +229,41 @@ final class VerifyLog implements Callable<Integer> {
         }
     }
 
-    /** Compares what a restore would store. The first pass finds the end of the last finished transfer, and the erasures. */
+    /** Compares the entries as they are stored. The first pass finds the erasures. */
     private void compareBackup(Comparison comparison) throws IOException {
-        if (Files.exists(backup) && !Files.isRegularFile(backup)) {
-            throw new IOException("the backup must be a regular file");
-        }
-        BackupFile.Content content = BackupFile.finished(backup, records -> {
+        Archive archive = Archive.open(backup);
+        archive.requireParts(0, note -> {}); // the comparison reports accepted gaps
+        archive.read(Archive.Selection.from(0), (previousEpoch, records) -> {
             for (long offset = records.first(); offset < records.end(); offset++) {
                 if (records.kindAt(offset) == Entry.Kind.ERASURE) {
                     comparison.noteErasure(leaf(records.entryAt(offset)));
                 }
             }
         });
-        comparison.begin(content.end(), true);
-        long end = Math.min(content.end(), comparison.end());
-        comparison.trimmedBefore(content.start());
-        LongConsumer progress = shell.entryProgress("Verifying " + backup, content.end() - content.start());
-        long firstUnsealed = Math.max(comparison.end(), content.start());
-        AtomicReference<Instant> oldest = new AtomicReference<>();
-        BackupFile.Content compared = BackupFile.finished(backup, records -> {
-            progress.accept(records.first() - content.start());
+        comparison.begin(archive.end(), true);
+        long end = Math.min(archive.end(), comparison.end());
+        comparison.trimmedBefore(archive.start());
+        LongConsumer progress = shell.entryProgress("Verifying " + backup, archive.end() - archive.start());
+        AtomicReference<Entry> oldestUnsealed = new AtomicReference<>();
+        archive.read(Archive.Selection.from(0), (previousEpoch, records) -> {
+            progress.accept(records.first() - archive.start());
+            comparison.trimmedBefore(records.first());
             for (Entry entry : records) {
                 if (entry.offset() < end) {
                     comparison.compare(leaf(entry), entry.message());
-                } else if (entry.offset() == firstUnsealed && firstUnsealed < content.end()) {
-                    oldest.set(Instant.ofEpochMilli(entry.timestamp()));
+                } else {
+                    oldestUnsealed.compareAndSet(null, entry);
                 }
             }
         });
-        if (!compared.equals(content)) {
-            comparison.cannotTell("the backup changed while it was read");
-        } else if (end < comparison.end()) {
+        if (end < comparison.end()) {
             comparison.cannotTell(Words.entries(end, comparison.end()) + " sealed, but the backup ends before");
         } else {
-            comparison.unsealed(firstUnsealed, Optional.ofNullable(oldest.get()), isOverdue);
+            Optional<Entry> oldest = Optional.ofNullable(oldestUnsealed.get());
+            comparison.unsealed(
+                    oldest.map(Entry::offset).orElse(archive.end()),
+                    oldest.map(entry -> Instant.ofEpochMilli(entry.timestamp())),
+                    isOverdue);
         }
     }
 

@@ -275,6 +275,15 @@ class EndOfCommandTest {
                     "the restore is complete",
                     EndOfCommandTest::copyBackup),
             new Row(
+                    "copy",
+                    "@backup @archive",
+                    Work.CHANGE,
+                    false,
+                    "of log \\S+",
+                    "archive holds the entries",
+                    "the copy is complete",
+                    EndOfCommandTest::copyBackup),
+            new Row(
                     "salvage",
                     "@data @backup",
                     Work.CHANGE,

@@ -1,0 +1,164 @@
+package io.replicatedlog.system.promises;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.system.fixture.Bucket;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Metrics;
+import io.replicatedlog.system.fixture.Program;
+import io.replicatedlog.system.fixture.SecuredCluster;
+import io.replicatedlog.system.fixture.SecuredCluster.Member;
+import io.replicatedlog.system.fixture.SharedSecuredCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Archives of a log with TLS and tokens. The commands reach only a secondary. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@ExtendWith(SharedSecuredCluster.class)
+class ArchiveIT {
+
+    private static final String BACKUP = "log-backup";
+    private static final String ADMIN = "log-admin";
+
+    private SecuredCluster cluster;
+    private Member primary;
+    private Member secondary;
+
+    @TempDir
+    private Path folder;
+
+    @BeforeEach
+    void emptyTheLog(SecuredCluster shared) {
+        cluster = shared;
+        destroyTheLog();
+    }
+
+    private void destroyTheLog() {
+        assertThat(cluster.awaitPrimary().admin().post("/api/test/clean", "").status())
+                .isEqualTo(200);
+        primary = cluster.awaitPrimary();
+        secondary = cluster.members.get(primary == cluster.members.get(0) ? 1 : 0);
+    }
+
+    @Test
+    void shouldReadVerifyAndRestoreFromTheBucketAlone() throws IOException {
+        String day;
+        try (Bucket bucket = new Bucket(folder)) {
+            append("order-1", "billed");
+            append("audit-1", "too early");
+            assertThat(run(ADMIN, "consume billing order-* --until-end -- cat")).isEqualTo("billed");
+            run(BACKUP, "backup archive/");
+            day = "--since " + append("audit-1", "login");
+            append("audit-2", "of an erased customer");
+            append("order-2", "not billed yet");
+            run(ADMIN, "audit init evidence --key key");
+            run(ADMIN, "audit seal evidence --key key");
+            day += " --until " + append("audit-1", "too late");
+            run(BACKUP, "backup archive/");
+            assertThat(run(ADMIN, "trim --archived archive --keep 1d")).startsWith("Deleted 0 entries");
+            assertThat(primary.admin()
+                            .post("/api/v1/erase", "{\"streams\":\"audit-2\",\"reason\":\"asked\"}")
+                            .status())
+                    .isEqualTo(200);
+            run(ADMIN, "audit seal evidence --key key");
+            run(BACKUP, "backup archive/");
+            long archived = primary.admin().end();
+            append("audit-1", "not archived");
+
+            bucket.create("logs");
+            rclone(bucket, "copy", "--immutable", "--exclude", ".*", "archive", "s3:logs/archive");
+            assertThat(run(ADMIN, "trim --archived archive --keep 0s"))
+                    .endsWith("The log starts at offset " + archived + "\n");
+            destroyTheLog();
+            assertThat(as(BACKUP, "backup archive/").output(1)).contains("is an archive of another log");
+            rclone(bucket, "copy", "s3:logs/archive", "fetched");
+        }
+
+        assertThat(run("", "read audit-* --backup fetched " + day))
+                .isEqualTo("login\nErased entries of audit-* are left out\n");
+        assertThat(run("", "audit verify evidence --backup fetched")).contains("entries match");
+        try (LibertyNode restored = LibertyCluster.node("archive", "restored", Map.of())) {
+            run("", "restore fetched " + restored.data());
+            restored.launch().awaitReady();
+            assertThat(Program.jar("consume", "billing", "order-*", "--until-end", "--url", restored.url(), "--", "cat")
+                            .output())
+                    .isEqualTo("not billed yet");
+        }
+    }
+
+    @Test
+    void shouldFollowTheLogAndContinueBehindATrimOnlyWithConsent() {
+        append("events", "first");
+        run(BACKUP, "backup old.backup");
+        run("", "copy old.backup archive");
+        try (Program following =
+                as(BACKUP, "backup archive --follow --every 1s").start()) {
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> following.printed().contains("holds the entries"));
+            append("events", "second");
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> run("", "read events --backup archive").equals("first\nsecond\n"));
+        }
+        assertThat(Metrics.of(secondary.admin()).value("replicatedlog_last_backup_timestamp_seconds"))
+                .isGreaterThan(Instant.now().minusSeconds(300).getEpochSecond());
+        append("events", "lost");
+        run(ADMIN, "trim " + primary.admin().end());
+        append("events", "third");
+
+        assertThat(as(BACKUP, "backup archive").output(1)).contains("The log has trimmed", "--accept-gap");
+        run(BACKUP, "backup archive --accept-gap");
+
+        assertThat(run("", "read events --backup archive"))
+                .contains("has an accepted gap")
+                .endsWith("first\nsecond\nthird\n");
+        assertThat(run("", "check archive")).contains("has an accepted gap", "holds the entries from offset 0");
+    }
+
+    /** @return the time of the entry */
+    private Instant append(String stream, String message) {
+        long before = System.currentTimeMillis();
+        await().pollInterval(Duration.ofMillis(1)).until(() -> System.currentTimeMillis() > before);
+        return Instant.ofEpochMilli(primary.admin()
+                .append(stream, message, 3, 30_000)
+                .json()
+                .getJsonNumber("timestamp")
+                .longValue());
+    }
+
+    private void rclone(Bucket bucket, String... arguments) {
+        String[] command = new String[arguments.length + 1];
+        command[0] = "rclone";
+        System.arraycopy(arguments, 0, command, 1, arguments.length);
+        new Program(command).with("RCLONE_CONFIG", bucket.settings()).in(folder).output();
+    }
+
+    private String run(String role, String line) {
+        return as(role, line).output();
+    }
+
+    /** @param role empty for a command that must need no node */
+    private Program as(String role, String line) {
+        Program program = Program.jar(line.split(" ")).in(folder);
+        return role.isEmpty()
+                ? program.with("REPLICATEDLOG_URL", "http://127.0.0.1:1")
+                : program.with("REPLICATEDLOG_URL", secondary.url())
+                        .with(
+                                "REPLICATEDLOG_CACERT",
+                                cluster.stores
+                                        .directory()
+                                        .resolve("authority.pem")
+                                        .toString())
+                        .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("operator", role));
+    }
+}

@@ -1,0 +1,322 @@
+package io.replicatedlog.backup;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.Erasures;
+import io.replicatedlog.log.Records;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A backup in a directory of files that never change: {@link PartFile}s, their lists of erasures ({@link Summary}) and
+ * {@link Gap}s. Files with other names are ignored. Parts may overlap, as after two machines have saved the same entries.
+ * A backup file is read as an archive with one part. Immutable.
+ */
+public final class Archive {
+
+    private final Path path;
+    private final UUID log;
+
+    /** At least one, by their first offsets. */
+    private final List<PartFile> parts;
+
+    private final List<Gap> accepted;
+
+    /** The erasures of a backup file; empty for a directory. */
+    private final Optional<List<Erasure>> ofFile;
+
+    /** Receives records in the order of their offsets. */
+    @FunctionalInterface
+    public interface Reader {
+
+        /** @param previousEpoch the epoch of the entry before the records; 0 for none */
+        void read(long previousEpoch, Records records) throws IOException;
+    }
+
+    /**
+     * The entries that a reader needs. It may receive others from the same parts, but none below {@code from}.
+     *
+     * @param untilMs exclusive
+     */
+    public record Selection(long from, long sinceMs, long untilMs) {
+
+        public static Selection from(long offset) {
+            return new Selection(offset, Long.MIN_VALUE, Long.MAX_VALUE);
+        }
+
+        private boolean includes(PartFile part) {
+            return part.end() > from && part.latestMs() >= sinceMs && part.earliestMs() < untilMs;
+        }
+    }
+
+    private Archive(Path path, UUID log, List<PartFile> parts, List<Gap> accepted, Optional<List<Erasure>> ofFile) {
+        this.path = path;
+        this.log = log;
+        this.parts = parts;
+        this.accepted = accepted;
+        this.ofFile = ofFile;
+    }
+
+    /** Returns whether an operator's argument means an archive: a directory, or a name that ends with a slash. */
+    public static boolean isMeant(String name) {
+        return name.endsWith("/") || Files.isDirectory(FileNames.path(name));
+    }
+
+    /**
+     * Lists a directory, or checks a whole backup file.
+     *
+     * @throws ArchiveException without a part, or with a part of another log
+     */
+    public static Archive open(Path path) throws IOException {
+        if (Files.isDirectory(path)) {
+            return find(path)
+                    .orElseThrow(() -> new ArchiveException("The directory " + path + " has no part of an archive"));
+        }
+        if (Files.exists(path) && !Files.isRegularFile(path)) {
+            throw new IOException("the backup must be a regular file, or the directory of an archive");
+        }
+        try {
+            Content content = BackupFile.finished(path, records -> {});
+            Summary summary = new Summary();
+            BackupFile.finished(path, records -> summary.add(within(records, content.start(), content.end())));
+            PartFile all = new PartFile(
+                    path,
+                    content.log(),
+                    content.start(),
+                    content.end(),
+                    Long.MIN_VALUE,
+                    Long.MAX_VALUE,
+                    summary.erasures().size());
+            return new Archive(
+                    path,
+                    all.log(),
+                    List.of(all),
+                    List.of(new Gap(all.log(), 0, all.from())),
+                    Optional.of(summary.erasures()));
+        } catch (DamagedBackupException e) {
+            throw new ArchiveException(path + " is " + e.getMessage(), e);
+        }
+    }
+
+    /** Empty if the directory has no part. */
+    static Optional<Archive> find(Path directory) throws IOException {
+        List<Path> files;
+        try (Stream<Path> all = Files.list(directory)) {
+            files = all.sorted().toList();
+        }
+        List<PartFile> parts =
+                files.stream().flatMap(file -> PartFile.parse(file).stream()).toList();
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
+        UUID log = parts.stream().collect(groupingBy(PartFile::log, TreeMap::new, counting())).entrySet().stream()
+                .max(Map.Entry.comparingByValue())
+                .orElseThrow()
+                .getKey();
+        for (PartFile part : parts) {
+            if (!part.log().equals(log)) {
+                throw new ArchiveException(part.file() + " is a part of another log; the other parts are of log " + log
+                        + ". Give each log a directory of its own");
+            }
+        }
+        List<Gap> accepted = files.stream()
+                .flatMap(file -> Gap.parse(file).stream())
+                .filter(gap -> gap.log().equals(log))
+                .toList();
+        return Optional.of(new Archive(directory, log, parts, accepted, Optional.empty()));
+    }
+
+    public UUID log() {
+        return log;
+    }
+
+    public long start() {
+        return parts.get(0).from();
+    }
+
+    public long end() {
+        return last().end();
+    }
+
+    private PartFile last() {
+        return parts.stream().max(Comparator.comparingLong(PartFile::end)).orElseThrow();
+    }
+
+    /** All ranges below the end that no part has, in order; also the one before the start. */
+    public List<Gap> gaps() {
+        List<Gap> gaps = new ArrayList<>();
+        long next = 0;
+        for (PartFile part : parts) {
+            if (part.from() > next) {
+                gaps.add(new Gap(log, next, part.from()));
+            }
+            next = Math.max(next, part.end());
+        }
+        return gaps;
+    }
+
+    boolean isAccepted(Gap gap) {
+        long next = gap.from();
+        for (Gap known : accepted) {
+            next = known.from() <= next ? Math.max(next, known.end()) : next;
+        }
+        return next >= gap.end();
+    }
+
+    /**
+     * Checks that no part is missing from an offset on, and reports the accepted gaps there.
+     *
+     * @throws ArchiveException if a part is missing
+     */
+    public void requireParts(long from, Consumer<String> notes) throws ArchiveException {
+        for (Gap gap : gaps()) {
+            if (gap.end() > from && !isAccepted(gap)) {
+                throw new ArchiveException(missing(gap));
+            }
+            if (gap.end() > from && gap.from() > 0) {
+                notes.accept(path + " has an accepted gap: it lacks " + gap.entries());
+            }
+        }
+    }
+
+    private String missing(Gap gap) {
+        return path + " lacks a part with " + gap.entries() + "; its name starts with "
+                + PartFile.offsets(gap.from(), 0).substring(0, 20)
+                + ". Copy it again; if it is gone for good, run backup --accept-gap";
+    }
+
+    /** The offset after the last part that lies before a selection; parts that are missing from there on could be in it. */
+    public long relevantFrom(Selection selection) {
+        long from = selection.from();
+        for (PartFile part : parts) {
+            if (part.latestMs() >= selection.sinceMs()) {
+                return part.earliestMs() + 999 < selection.sinceMs() ? Math.max(from, part.from()) : from;
+            }
+            from = Math.max(from, part.end());
+        }
+        return from;
+    }
+
+    /** The erasures that may select entries from an offset on. */
+    public Erasures erasures(long from) throws IOException {
+        Erasures all = new Erasures();
+        for (PartFile part : parts) {
+            if (part.erasures() > 0 && part.end() > from) {
+                Optional<List<Erasure>> listed = ofFile.isPresent() ? ofFile : Summary.listed(part.file());
+                (listed.isPresent()
+                                ? listed.get()
+                                : summarize(part, records -> {}).erasures())
+                        .forEach(all::add);
+            }
+        }
+        return all;
+    }
+
+    /**
+     * Passes on the records of the selected parts as they are stored, and checks every byte of those parts. Skips gaps.
+     *
+     * @throws ArchiveException for a damaged part; the reader may have received some of its records
+     */
+    public void read(Selection selection, Reader reader) throws IOException {
+        long next = selection.from();
+        for (PartFile part : parts) {
+            if (selection.includes(part) && part.end() > next) {
+                read(part, next, reader);
+                next = part.end();
+            }
+        }
+    }
+
+    /** Checks every byte of every part, and that names and lists say the truth. @return a line for each fault */
+    public List<String> check(BackupFile.Reader progress) throws IOException {
+        List<String> faults = new ArrayList<>();
+        gaps().stream().filter(gap -> !isAccepted(gap)).map(this::missing).forEach(faults::add);
+        for (PartFile part : parts) {
+            try {
+                Summary summary = summarize(part, progress);
+                boolean isTrue =
+                        PartFile.in(path, log, part.from(), part.end(), summary).equals(part.file())
+                                && Summary.listed(part.file())
+                                        .orElse(summary.erasures())
+                                        .equals(summary.erasures());
+                if (!isTrue) {
+                    faults.add(part.file() + " has other times or erasures than its name and its list say");
+                }
+            } catch (ArchiveException e) {
+                faults.add(e.getMessage());
+            }
+        }
+        return faults;
+    }
+
+    /** Checks the last part. @return what a further part continues */
+    Content tail() throws IOException {
+        return read(last(), end(), (previousEpoch, records) -> {});
+    }
+
+    private Summary summarize(PartFile part, BackupFile.Reader progress) throws IOException {
+        Summary summary = new Summary();
+        read(part, 0, (previousEpoch, records) -> {
+            summary.add(records);
+            progress.read(records);
+        });
+        return summary;
+    }
+
+    private Content read(PartFile part, long from, Reader reader) throws IOException {
+        try {
+            long[] epoch = {header(part).previousEpoch()};
+            Content content = BackupFile.finished(part.file(), records -> {
+                Records wanted = within(records, from, part.end());
+                if (!wanted.isEmpty()) {
+                    reader.read(
+                            wanted.first() == records.first() ? epoch[0] : records.epochAt(wanted.first() - 1), wanted);
+                }
+                epoch[0] = records.epochAt(records.end() - 1);
+            });
+            // A backup file may have an interrupted transfer at its end, and may be extended while it is read.
+            if (ofFile.isPresent()
+                    ? content.end() < part.end()
+                    : content.end() != part.end() || content.soundBytes() != Files.size(part.file())) {
+                throw new ArchiveException(part.file() + " is damaged: it does not end at offset " + part.end());
+            }
+            return content;
+        } catch (DamagedBackupException e) {
+            throw new ArchiveException(part.file() + " is " + e.getMessage(), e);
+        }
+    }
+
+    private static Part header(PartFile part) throws IOException {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(part.file())) {
+            bytes = in.readNBytes(Part.BEGIN_BYTES);
+        }
+        Part header =
+                Part.decode(ByteBuffer.allocate(Part.BEGIN_BYTES).put(bytes).rewind(), 0);
+        if (!header.log().equals(part.log()) || header.from() != part.from()) {
+            throw new ArchiveException(part.file() + " is not what its name says: it starts at offset " + header.from()
+                    + " of log " + header.log());
+        }
+        return header;
+    }
+
+    private static Records within(Records records, long from, long end) {
+        long first = Math.min(Math.max(from, records.first()), records.end());
+        return records.from(first).before(Math.min(Math.max(end, first), records.end()));
+    }
+}

@@ -1,0 +1,196 @@
+package io.replicatedlog.backup;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.log.Records;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * Adds parts to an {@link Archive}. A file gets its name only when it is complete and durable, so the archive is valid at every
+ * moment. One writer at a time has the directory. Not thread-safe.
+ */
+final class ArchiveWriter implements Closeable {
+
+    /** A part ends with the first append beyond this size. A search reads one part before it finds its first entry. */
+    static final long PART_BYTES = 32L << 20;
+
+    private static final String LOCK = ".lock";
+    private static final String INCOMPLETE = ".incomplete";
+
+    private final Path directory;
+    private final long partBytes;
+    private final FileChannel lock;
+
+    /** The archive as it was found; empty without a part. */
+    private final Optional<Archive> found;
+
+    /** The offset after the last record, also in the unfinished part. */
+    private long end;
+
+    /** The unfinished part; {@code null} for none, as the next three fields. */
+    private FileChannel out;
+
+    private Part header;
+    private CRC32C crc;
+    private Summary summary;
+
+    /** Creates the directory if it is missing. */
+    ArchiveWriter(Path directory, long partBytes) throws IOException {
+        this.directory = directory;
+        this.partBytes = partBytes;
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            throw new IOException(directory + " is not a directory");
+        }
+        OwnerOnly.createDirectory(directory);
+        requireArchiveOrEmpty();
+        lock = FileChannel.open(directory.resolve(LOCK), Set.of(CREATE, WRITE), OwnerOnly.file(directory));
+        try {
+            FileTail.lock(lock, directory);
+            found = Archive.find(directory);
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
+        end = found.map(Archive::end).orElse(0L);
+    }
+
+    /** A mistyped name must not put parts into a node's directory, or into a home. */
+    private void requireArchiveOrEmpty() throws IOException {
+        if (Files.notExists(directory.resolve(LOCK)) && Archive.find(directory).isEmpty()) {
+            try (Stream<Path> files = Files.list(directory)) {
+                if (files.anyMatch(file -> !file.endsWith("lost+found"))) {
+                    throw new IOException(
+                            directory + " is a folder with other files; name an empty or a new one for an archive");
+                }
+            }
+        }
+    }
+
+    Optional<Archive> found() {
+        return found;
+    }
+
+    long end() {
+        return end;
+    }
+
+    /** Records that the archive will never have a range. */
+    void accept(Gap gap) throws IOException {
+        finish();
+        publish(new byte[0], directory.resolve(gap.fileName()));
+    }
+
+    /**
+     * @param previousEpoch the epoch of the entry before the records
+     * @param records from the end on; or behind a gap that the caller has just accepted
+     */
+    void add(UUID log, long previousEpoch, Records records) throws IOException {
+        long boundary = records.appendBoundaryAtOrBefore(records.end());
+        if (out == null) {
+            begin(new Part(log, records.first(), previousEpoch, RecordFormat.VERSION));
+        }
+        // A restore of the parts so far must not end inside of an append.
+        if (out.position() + records.sizeInBytes() < partBytes || boundary <= records.first()) {
+            write(records);
+            return;
+        }
+        write(records.before(boundary));
+        finish();
+        if (boundary < records.end()) {
+            begin(new Part(log, boundary, records.epochAt(boundary - 1), RecordFormat.VERSION));
+            write(records.from(boundary));
+        }
+    }
+
+    private void begin(Part part) throws IOException {
+        out = create();
+        header = part;
+        crc = new CRC32C();
+        summary = new Summary();
+        crc.update(part.encode());
+        write(part.encode(), out);
+    }
+
+    private void write(Records records) throws IOException {
+        crc.update(records.bytes());
+        write(records.bytes(), out);
+        summary.add(records);
+        end = records.end();
+    }
+
+    /** Completes the unfinished part, if there is one. */
+    void finish() throws IOException {
+        if (out != null) {
+            Path part = PartFile.in(directory, header.log(), header.from(), end, summary);
+            try (FileChannel whole = out) {
+                out = null;
+                write(Part.end(end, crc), whole);
+                publish(whole, part);
+            }
+            if (!summary.erasures().isEmpty()) {
+                publish(Summary.encode(part, summary.erasures()), Summary.listOf(part));
+            }
+        }
+    }
+
+    private FileChannel create() throws IOException {
+        Path file = directory.resolve(INCOMPLETE);
+        Files.deleteIfExists(file);
+        return FileChannel.open(file, Set.of(CREATE_NEW, WRITE), OwnerOnly.file(file));
+    }
+
+    private void write(ByteBuffer bytes, FileChannel to) throws IOException {
+        try {
+            while (bytes.hasRemaining()) {
+                to.write(bytes);
+            }
+        } catch (IOException e) {
+            throw new IOException(
+                    "Cannot write to " + directory + ": " + Backups.explain(e)
+                            + "; the archive is valid, and the next run continues it",
+                    e);
+        }
+    }
+
+    private void publish(byte[] content, Path name) throws IOException {
+        if (Files.notExists(name)) {
+            try (FileChannel file = create()) {
+                write(ByteBuffer.wrap(content), file);
+                publish(file, name);
+            }
+        }
+    }
+
+    private void publish(FileChannel incomplete, Path name) throws IOException {
+        incomplete.force(true);
+        Files.move(directory.resolve(INCOMPLETE), name);
+        try (FileChannel folder = FileChannel.open(directory, READ)) {
+            folder.force(true);
+        }
+    }
+
+    /** Discards the unfinished part. */
+    @Override
+    public void close() throws IOException {
+        try (lock) {
+            if (out != null) {
+                out.close();
+            }
+            Files.deleteIfExists(directory.resolve(INCOMPLETE));
+        }
+    }
+}
