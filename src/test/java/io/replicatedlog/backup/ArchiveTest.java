@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -114,6 +115,17 @@ class ArchiveTest {
         tasks.restore(archive, OptionalLong.of(parts.get(3).from() + 1), folder.resolve("data"), null);
         assertThat(lines.get(1))
                 .contains("now has the entries from offset " + (parts.get(3).from() + 1) + " to before 30");
+    }
+
+    @Test
+    void shouldAcceptALostPartOnceTheOperatorHasCreatedTheNamedFile() throws IOException {
+        Files.delete(parts.get(0).file());
+        String advice = catchThrowable(() -> tasks.check(archive)).getMessage();
+
+        Files.createFile(Path.of(advice.replaceFirst(".* create the empty file ", "")));
+
+        tasks.check(archive);
+        assertThat(lines).singleElement().asString().contains("holds the entries from offset " + parts.get(1).from());
     }
 
     @Test

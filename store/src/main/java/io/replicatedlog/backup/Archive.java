@@ -170,7 +170,7 @@ public final class Archive {
         return gaps;
     }
 
-    boolean isAccepted(Gap gap) {
+    private boolean isAccepted(Gap gap) {
         long next = gap.from();
         for (Gap known : accepted) {
             next = known.from() <= next ? Math.max(next, known.end()) : next;
@@ -195,9 +195,8 @@ public final class Archive {
     }
 
     private String missing(Gap gap) {
-        return path + " lacks a part with " + gap.entries() + "; its name starts with "
-                + PartFile.offsets(gap.from(), 0).substring(0, 20)
-                + ". Copy it again; if it is gone for good, run backup --accept-gap";
+        return path + " lacks a part with " + gap.entries() + ". Copy it again; if it is gone for good, create the empty file "
+                + path.resolve(gap.fileName());
     }
 
     /** The offset after the last part that lies before a selection; parts that are missing from there on could be in it. */

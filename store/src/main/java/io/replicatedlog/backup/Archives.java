@@ -16,7 +16,7 @@ public record Archives(Backups reports) {
     /**
      * Creates or extends an archive.
      *
-     * @param acceptsGaps whether to continue although entries were trimmed, or parts are lost
+     * @param acceptsGaps whether to continue although entries were trimmed
      * @return the line for the operator
      */
     public String save(BackupSource node, Path directory, boolean acceptsGaps) throws IOException {
@@ -31,7 +31,8 @@ public record Archives(Backups reports) {
         if (archive.isEmpty()) {
             return directory + " has no part yet, because log " + content.log() + " has no entries";
         }
-        archive.get().requireParts(0, acceptsGaps ? reports.notes() : note -> {});
+        // Older parts may have moved to a bucket.
+        archive.get().requireParts(archive.get().start(), acceptsGaps ? reports.notes() : note -> {});
         if (content.end() > archive.get().end()) {
             reports.notes().accept("The log has no entry after the gap yet; the next backup needs --accept-gap too");
         }

@@ -70,7 +70,7 @@ final class Save {
     /**
      * Adds to an archive what it lacks.
      *
-     * @param acceptsGaps whether to continue although entries were trimmed, or parts are lost
+     * @param acceptsGaps whether to continue although entries were trimmed
      * @return the log and the end of the archive
      */
     Content to(ArchiveWriter archive, Path directory, boolean acceptsGaps) throws IOException {
@@ -81,11 +81,6 @@ final class Save {
                 throw new ArchiveException(
                         directory + " is an archive of another log, " + found.log() + "; " + node.url()
                                 + " has a new one, as after a restore or a wipe. Keep this archive, and save the log to a new one");
-            }
-            for (Gap gap : found.gaps()) {
-                if (acceptsGaps && !found.isAccepted(gap)) {
-                    archive.accept(gap);
-                }
             }
             long start = node.start();
             if (start > found.end() && !acceptsGaps) {

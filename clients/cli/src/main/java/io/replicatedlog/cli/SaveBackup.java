@@ -46,7 +46,7 @@ final class SaveBackup implements Callable<Integer> {
 
     @Option(
             names = "--accept-gap",
-            description = "Continue an archive although entries were trimmed, or parts are lost.")
+            description = "Continue an archive although entries were trimmed before it had them.")
     boolean isGapAccepted;
 
     SaveBackup(Shell shell) {
