@@ -114,6 +114,10 @@ class BankIT {
         killed.launch().awaitReady();
         awaitProgress();
         long start = trim();
+        // A secondary trims later, and may be the next primary.
+        await().atMost(SOON)
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> node.client().cluster().getInt("start") == start));
 
         cluster.nodes().forEach(LibertyNode::kill);
         cluster.restart();
