@@ -462,7 +462,7 @@ final class ElectionRules {
      * @param own the stored identity of this node
      * @param position of this node's log
      * @param requireCandidate checks the lists of members, as for a vote (rule 6)
-     * @param hasPrimary whether this node receives heartbeats, or is a primary with a quorum
+     * @param hasPrimary whether this node receives heartbeats, is a primary with a quorum, or is about to become one
      * @throws ReplicationRefusedException if this node does not grant the pre-vote
      */
     void checkPreVote(
@@ -490,7 +490,7 @@ final class ElectionRules {
      * later. Then B asks, and A refuses. Without this rule both would wait for the end of their pre-votes.
      */
     synchronized void outranksCandidate() {
-        if (clock.nowMs() - votedMs < timeoutMs) {
+        if (hasJustVoted()) {
             return; // the request is older than the election in which this node has voted
         }
         if (preVote != null && preVote.hasMetPrimary()) {
@@ -584,6 +584,11 @@ final class ElectionRules {
         election = next;
         startedMs = clock.nowMs();
         voted();
+    }
+
+    /** Returns whether this node has voted within the last election time-out. */
+    synchronized boolean hasJustVoted() {
+        return clock.nowMs() - votedMs < timeoutMs;
     }
 
     synchronized boolean isCandidate() {

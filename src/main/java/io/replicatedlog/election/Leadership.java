@@ -344,8 +344,10 @@ public final class Leadership implements Replica.Listener {
         Identity own = parts.identity().load();
         LogPosition position = parts.replica().position();
         Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
+        // An election and the first calls of its winner have one time-out, in which no rival gets this node's support.
+        boolean isTakingOver = role() != Role.SECONDARY && !parts.primaryLog().isEstablished() && rules.hasJustVoted();
         try {
-            rules.checkPreVote(request, own, position, requireCandidate, hasPrimary());
+            rules.checkPreVote(request, own, position, requireCandidate, hasPrimary() || isTakingOver);
         } catch (ReplicationRefusedException e) {
             if (e.reason() == Reason.FURTHER && role() == Role.SECONDARY) {
                 rules.outranksCandidate();

@@ -1,9 +1,9 @@
 package io.replicatedlog.backup;
 
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
@@ -125,7 +125,10 @@ class ArchiveTest {
         Files.createFile(Path.of(advice.replaceFirst(".* create the empty file ", "")));
 
         tasks.check(archive);
-        assertThat(lines).singleElement().asString().contains("holds the entries from offset " + parts.get(1).from());
+        assertThat(lines)
+                .singleElement()
+                .asString()
+                .contains("holds the entries from offset " + parts.get(1).from());
     }
 
     @Test

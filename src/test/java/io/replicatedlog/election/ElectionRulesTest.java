@@ -241,6 +241,16 @@ class ElectionRulesTest {
     }
 
     @Test
+    void shouldRefuseARivalForOneTimeOutOfItsOwnElection() {
+        node.startsElection();
+        assertThat(refusal(holds(3, LAST_EPOCH, 2))).contains(Reason.LED);
+
+        node.passes(TIMEOUT_MS);
+
+        assertThat(refusal(holds(3, LAST_EPOCH, 2))).isEmpty();
+    }
+
+    @Test
     void shouldLeaveTheTurnToTheCandidateThatHasItsVote() {
         node.votesFor(3, 7);
 

@@ -46,7 +46,8 @@ class FailOverTimeTest {
     void shouldTakeNoAppendAfterAPauseUntilItKnowsOfItsSuccessor() {
         forEachSeed(nodes -> {
             nodes.primary.machine.pause();
-            nodes.cluster.nodes.forEach(node -> nodes.cluster.wire(node, nodes.primary).block(true)); // only its own calls tell
+            nodes.cluster.nodes.forEach(
+                    node -> nodes.cluster.wire(node, nodes.primary).block(true)); // only its own calls tell
             nodes.run.time.runFor(3 * TIMEOUT_MS);
             nodes.primary.machine.resume();
             assertThat(nodes.primary.isPrimary()).isTrue();

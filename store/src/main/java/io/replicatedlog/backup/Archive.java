@@ -195,8 +195,8 @@ public final class Archive {
     }
 
     private String missing(Gap gap) {
-        return path + " lacks a part with " + gap.entries() + ". Copy it again; if it is gone for good, create the empty file "
-                + path.resolve(gap.fileName());
+        return path + " lacks a part with " + gap.entries()
+                + ". Copy it again; if it is gone for good, create the empty file " + path.resolve(gap.fileName());
     }
 
     /** The offset after the last part that lies before a selection; parts that are missing from there on could be in it. */
