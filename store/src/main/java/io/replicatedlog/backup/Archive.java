@@ -289,9 +289,10 @@ public final class Archive {
                 epoch[0] = records.epochAt(records.end() - 1);
             });
             // A backup file may have an interrupted transfer at its end, and may be extended while it is read.
-            if (ofFile.isPresent()
-                    ? content.end() < part.end()
-                    : content.end() != part.end() || content.soundBytes() != Files.size(part.file())) {
+            if (ofFile.isPresent() && content.end() < part.end()) {
+                throw new ArchiveException("the backup changed while it was read");
+            }
+            if (ofFile.isEmpty() && (content.end() != part.end() || content.soundBytes() != Files.size(part.file()))) {
                 throw new ArchiveException(part.file() + " is damaged: it does not end at offset " + part.end());
             }
             return content;
