@@ -61,6 +61,8 @@ public class AppendForwarder {
     /** Added to the longest wait of an append at the primary: the time to send a large body and its answer. */
     private static final long MARGIN_MS = 10_000;
 
+    private static final long LOOK_MS = 250;
+
     private static final String IF_UNANSWERED =
             "send the append again if it has an Idempotency-Key, otherwise read the log to see whether it is there";
 
@@ -120,6 +122,16 @@ public class AppendForwarder {
                 config.bounds().maxRequestBytes(),
                 SLOW);
         replication.whenPrimaryChanges(this::giveUpFormerPrimaries);
+        if (config.failover() == NodeConfig.Failover.AUTOMATIC) {
+            threads.every(LOOK_MS, this::giveUpWithoutQuorum);
+        }
+    }
+
+    /** Without a quorum, a primary that hangs gets no successor, and its clients would wait for an hour. */
+    private void giveUpWithoutQuorum() {
+        if (!leadership.expectsPrimary()) {
+            cancelAllExcept(null);
+        }
     }
 
     /**

@@ -260,6 +260,19 @@ class FailoverIT {
         assertThat(alone.client().get("/health/live").status()).isEqualTo(200);
     }
 
+    @Test
+    void shouldAnswerAForwardedAppendWhenAHangingPrimaryCanGetNoSuccessor() {
+        LibertyNode primary = leader();
+        LibertyNode asked = other(primary);
+        third(primary, asked).freeze();
+        primary.freeze();
+
+        assertThat(asked.client().appendAsync("unanswered", 2))
+                .succeedsWithin(SOON)
+                .extracting(LogClient.Answer::status)
+                .isEqualTo(503);
+    }
+
     private static void awaitAppend(LibertyNode node, String message, int w) {
         await("an append is acknowledged")
                 .atMost(SOON)
