@@ -195,11 +195,13 @@ final class ElectionRules {
     /**
      * Decides the next step of a node that is not the primary. Called at each tick.
      *
-     * <p>An unhealthy node gives up: as the primary, it would have to step down at once.
+     * <p>An unhealthy node gives up: as the primary, it would have to step down at once. Its own failure may be
+     * the cause of the silence, so afterwards the primary has a whole time-out to notice the node again.
      */
     synchronized Step next(boolean isHealthy) {
         if (!isHealthy) {
             giveUp();
+            restartTimer(timeoutMs + turnMs());
             return WAIT;
         }
         boolean isLate = clock.nowMs() - startedMs >= timeoutMs;

@@ -132,6 +132,18 @@ class ElectionRulesTest {
     }
 
     @Test
+    void shouldGiveThePrimaryATimeOutToNoticeThatThisNodeIsHealthyAgain() {
+        node.livenessFailure = Optional.of("replication is blocked");
+        node.passes(5 * TIMEOUT_MS);
+        node.livenessFailure = Optional.empty();
+
+        node.passes(TIMEOUT_MS * 3 / 4);
+        assertThat(node.preVotes()).isZero();
+        node.passes(TIMEOUT_MS / 2);
+        assertThat(node.preVotes()).isEqualTo(1);
+    }
+
+    @Test
     void shouldRestartTheElectionTimerWhenItVotes() {
         node.passes(TIMEOUT_MS - 1);
 

@@ -69,7 +69,8 @@ class UpgradeWithTokensIT {
                     "WLP_USER_DIR",
                     Path.of("target/liberty/wlp/usr").toAbsolutePath().toString()));
             old.launch().awaitReady();
-            await().atMost(Duration.ofMinutes(1)).until(() -> updated.log().contains("records of version 3"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> (updated.log() + old.log()).contains("records of version 3"));
             awaitAppend(old, limited, "upgraded");
 
             assertThat(admin.get("/api/v1/entries")
