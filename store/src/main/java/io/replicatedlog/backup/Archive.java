@@ -91,9 +91,13 @@ public final class Archive {
             throw new IOException("the backup must be a regular file, or the directory of an archive");
         }
         try {
-            Content content = BackupFile.finished(path, records -> {});
-            Summary summary = new Summary();
-            BackupFile.finished(path, records -> summary.add(within(records, content.start(), content.end())));
+            Summary ofAll = new Summary();
+            Content content = BackupFile.finished(path, ofAll::add);
+            boolean isInterrupted = content.soundBytes() != Files.size(path);
+            Summary summary = isInterrupted ? new Summary() : ofAll;
+            if (isInterrupted) { // the erasures of the unfinished transfer do not count
+                BackupFile.finished(path, records -> summary.add(within(records, content.start(), content.end())));
+            }
             PartFile all = new PartFile(
                     path,
                     content.log(),

@@ -91,7 +91,7 @@ final class Save {
         }
         Content content = fetch(before, OutputStream.nullOutputStream(), (held, records) -> {
             if (archive.found()
-                    .filter(found -> !found.log().equals(held.log()) || records.first() < found.end())
+                    .filter(found -> !found.log().equals(held.log()) || records.first() < archive.end())
                     .isPresent()) {
                 throw new ArchiveException("The log was replaced during the backup; " + directory + " is unchanged");
             }
