@@ -6,7 +6,7 @@
 
   <groupId>io.replicatedlog</groupId>
   <artifactId>replicated-log-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
 
   <name>Replicated Log Parent</name>
@@ -27,6 +27,7 @@
     <!-- Each module sets this to its folder "src". With Maven's default, `mvn liberty:dev` takes the server's sources for those of this POM. -->
     <source.folder>none</source.folder>
     <maven.compiler.release>17</maven.compiler.release>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -83,6 +84,7 @@
     <maven-enforcer-plugin.version>3.7.0</maven-enforcer-plugin.version>
     <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
+    <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-pmd-plugin.version>3.28.0</maven-pmd-plugin.version>
     <maven-resources-plugin.version>3.3.1</maven-resources-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
@@ -166,6 +168,24 @@
               <type>zip</type>
             </runtimeArtifact>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>${cyclonedx-maven-plugin.version}</version>
+          <configuration>
+            <outputFormat>xml</outputFormat>
+            <schemaVersion>1.6</schemaVersion>
+            <skipAttach>true</skipAttach>
+          </configuration>
+          <executions>
+            <execution>
+              <phase>prepare-package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-clean-plugin</artifactId>
@@ -308,6 +328,34 @@
         <argLine/>
       </properties>
     </profile>
+    <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>${maven-javadoc-plugin.version}</version>
+            <configuration>
+              <sourcepath>${project.basedir}/src/main/java</sourcepath>
+              <subpackages>io.replicatedlog</subpackages>
+              <excludePackageNames>io.replicatedlog.client.internal.*</excludePackageNames>
+              <legacyMode>true</legacyMode>
+              <doclint>all,-missing</doclint>
+              <quiet>true</quiet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- -Dtest=none skips the unit tests. A misspelled name of a test still fails the build. -->
     <profile>
       <id>no-unit-tests</id>

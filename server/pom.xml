@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>replicated-log</artifactId>
@@ -218,6 +218,16 @@
     <resources>
       <resource>
         <directory>${source.folder}/main/resources</directory>
+        <excludes>
+          <exclude>**/release.properties</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>${source.folder}/main/resources</directory>
+        <includes>
+          <include>**/release.properties</include>
+        </includes>
+        <filtering>true</filtering>
       </resource>
       <!-- Users' scripts run BackupCommand with target/classes as the whole class path. As resources, the copies also follow each change in
            `mvn liberty:dev`. -->
@@ -323,20 +333,6 @@
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-        <version>${cyclonedx-maven-plugin.version}</version>
-        <configuration>
-          <outputFormat>xml</outputFormat>
-          <schemaVersion>1.6</schemaVersion>
-          <skipAttach>true</skipAttach>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -383,6 +379,7 @@
                 <xslt in="${project.build.directory}/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml"
                       style="${source.folder}/main/sbom/features.xsl" force="true">
                   <param name="version" expression="${liberty.version}"/>
+                  <param name="commands" expression="${project.basedir}/../clients/cli/target/bom.xml"/>
                   <param name="config" expression="${project.basedir}/${source.folder}/main/liberty/config/"/>
                 </xslt>
               </target>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -18,6 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>

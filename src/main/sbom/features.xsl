@@ -1,11 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Adds the runtime, and each of its features that the server's configuration names, to a bill of materials. -->
+<!-- Adds to the server's bill of materials: the commands' libraries, the runtime, and each feature that the server's configuration names. -->
 <xsl:stylesheet version="1.0" xmlns:xsl="http://www.w3.org/1999/XSL/Transform"
                 xmlns:bom="http://cyclonedx.org/schema/bom/1.6" xmlns="http://cyclonedx.org/schema/bom/1.6"
                 exclude-result-prefixes="bom">
 
   <xsl:param name="version"/> <!-- the runtime's release -->
   <xsl:param name="config"/>  <!-- the folder of server.xml -->
+  <xsl:param name="commands"/> <!-- the bill of materials of the commands -->
 
   <xsl:output indent="yes"/>
   <xsl:strip-space elements="*"/>
@@ -19,6 +20,9 @@
   <xsl:template match="bom:components[not(ancestor::bom:components) and not(ancestor::bom:metadata)]">
     <xsl:copy>
       <xsl:apply-templates select="@*|node()"/>
+      <xsl:variable name="listed" select="bom:component/@bom-ref"/>
+      <xsl:apply-templates
+          select="document(concat('file:', $commands))/bom:bom/bom:components/bom:component[not(@bom-ref = $listed)]"/>
       <xsl:call-template name="component">
         <xsl:with-param name="group">io.openliberty</xsl:with-param>
         <xsl:with-param name="name">openliberty-runtime</xsl:with-param>

@@ -1542,6 +1542,9 @@ components:
           type: string
           format: uuid
           description: The id of this node's storage
+        version:
+          type: string
+          description: The release that this node runs; absent before 0.4.0
         mode:
           type: string
           enum: [READ_WRITE, READ_ONLY]
@@ -1717,6 +1720,9 @@ components:
           type: string
           format: uuid
           description: The id of this node's storage
+        version:
+          type: string
+          description: The release that this node runs; absent before 0.4.0
         mode:
           type: string
           enum: [READ_WRITE, READ_ONLY]
@@ -1957,8 +1963,8 @@ components:
           type: string
           enum: ["no", "yes", unknown]
           description: >-
-            What became of the messages of this request. no: nothing was stored, it is safe to repeat; yes: they are in
-            the log; unknown: they may be in the log
+            What became of the messages of this request. no: nothing was stored, it is safe to repeat; unknown: they may be
+            in the log. No node sends yes
         stream:
           type: string
           description: With end-moved, the stream whose condition does not hold

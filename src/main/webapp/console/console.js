@@ -99,7 +99,7 @@ function hear(entries) {
 
 function show() {
   const nodes = nodesOf(cluster, told());
-  say($('summary'), `${host(cluster.url)} · ${cluster.logId ? `log ${cluster.logId}` : 'no log yet'}`);
+  say($('summary'), `${host(cluster.url)} · ${cluster.logId ? `log ${cluster.logId}` : 'no log yet'} · version ${cluster.version}`);
   drawTrouble(told() ?? cluster);
   drawPrimary(told() ?? cluster);
   const runs = epochs.runs(cluster);

@@ -31,10 +31,9 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
 
-    /** The outcome for the messages of the request; {@code NO} and {@code YES} only if that is certain. */
+    /** The outcome for the messages of the request; {@code NO} only if that is certain. */
     public enum Appended {
         NO,
-        YES,
         UNKNOWN
     }
 

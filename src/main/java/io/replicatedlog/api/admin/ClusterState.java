@@ -34,11 +34,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.ResourceBundle;
 import java.util.UUID;
 
 /** What {@code /api/v1/cluster} answers, from this node's local state only. */
 @ApplicationScoped
 class ClusterState {
+
+    private static final String VERSION =
+            ResourceBundle.getBundle("io.replicatedlog.api.admin.release").getString("version");
 
     @Inject
     private NodeConfig config;
@@ -85,6 +89,7 @@ class ClusterState {
                 leadership.role().name(),
                 config.url(),
                 identity.load().node().toString(),
+                VERSION,
                 mode(),
                 readOnlyMode.reason().orElse(null),
                 currentEpoch.map(current -> current.logId().toString()).orElse(null),
@@ -173,6 +178,7 @@ class ClusterState {
                 leadership.role().name(),
                 config.url(),
                 known.node().toString(),
+                VERSION,
                 isLed ? null : mode(),
                 isLed ? null : readOnlyMode.reason().orElse(null),
                 leading.map(ChangeDocument::primary).orElse(null),

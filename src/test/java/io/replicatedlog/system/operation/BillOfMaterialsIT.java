@@ -32,6 +32,13 @@ class BillOfMaterialsIT {
         assertThat(components("org.eclipse.microprofile.health")).containsExactly("microprofile-health-api");
     }
 
+    @Test
+    void shouldListTheLibrariesOfTheCommandsOnce() throws Exception {
+        assertThat(components("org.bouncycastle")).contains("bcpkix-jdk18on", "bcprov-jdk18on");
+        assertThat(components("info.picocli")).containsExactly("picocli");
+        assertThat(components("com.nimbusds")).containsExactly("nimbus-jose-jwt");
+    }
+
     private static List<String> components(String group) throws Exception {
         return elements(Path.of("target", "replicated-log.cdx.xml"), "component").stream()
                 .filter(component -> group.equals(text(component, "group")))

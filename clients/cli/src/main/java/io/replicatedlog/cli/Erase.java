@@ -13,7 +13,6 @@ import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -93,7 +92,7 @@ final class Erase implements Callable<Integer> {
         if (!isJson) {
             shell.print(done);
         }
-        List<String> nodes = NodeStorage.nodesOf(state.body());
+        List<String> nodes = NodeStates.nodesOf(state.body());
         Map<String, NodeStorage> storages = storages(calls, nodes, last);
         List<String> silent =
                 nodes.stream().filter(node -> !storages.containsKey(node)).toList();
@@ -188,8 +187,9 @@ final class Erase implements Callable<Integer> {
             throws InterruptedException {
         long sinceNanos = System.nanoTime();
         while (true) {
-            Map<String, NodeStorage> storages = new ConcurrentSkipListMap<>();
-            NodeStorage.ask(calls, connection.urls(), nodes, storages).join();
+            NodeStates states = new NodeStates();
+            states.ask(calls, connection.urls(), nodes).join();
+            Map<String, NodeStorage> storages = states.storages();
             boolean isTimeUp = connection.timeoutSeconds != null
                     && System.nanoTime() - sinceNanos > connection.timeout().toNanos();
             if (!isWaiting || isTimeUp || late(storages, last).isEmpty()) {

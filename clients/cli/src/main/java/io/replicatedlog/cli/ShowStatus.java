@@ -7,10 +7,8 @@ import jakarta.json.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,8 +19,8 @@ final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
 
-    /** The wait for the other nodes, which only add lines to a state that is known. */
-    private static final long STORAGE_WAIT_MS = 1_000;
+    /** The wait for the other nodes, which only add details to a state that is known. */
+    private static final long OTHERS_WAIT_MS = 1_000;
 
     private final Shell shell;
 
@@ -47,10 +45,11 @@ final class ShowStatus implements Callable<Integer> {
             if (isJson) {
                 out.write(state.toString());
             } else {
-                table(state).writeTo(out);
+                NodeStates states = askAll(calls, best);
+                table(state, states).writeTo(out);
                 out.write("Log " + text(state, "logId") + ", epoch " + text(state, "epoch") + ": start "
                         + text(state, "start") + ", committed " + text(state, "committed"));
-                erasures(calls, best).forEach(out::write);
+                erasures(states).forEach(out::write);
             }
         } catch (Lines.ReaderGone e) {
             // The exit status still depends on the log.
@@ -61,17 +60,19 @@ final class ShowStatus implements Callable<Integer> {
         return 0;
     }
 
+    private NodeStates askAll(AdminCalls calls, AdminCalls.Answer best) {
+        NodeStates states = new NodeStates();
+        states.add(best);
+        states.ask(calls, connection.urls(), NodeStates.nodesOf(best.body()))
+                .completeOnTimeout(null, OTHERS_WAIT_MS, TimeUnit.MILLISECONDS)
+                .join();
+        return states;
+    }
+
     /** A line for each node with pending erasures, and for each one with kept files. */
-    private List<String> erasures(AdminCalls calls, AdminCalls.Answer best) {
-        Map<String, NodeStorage> storages = new ConcurrentSkipListMap<>();
-        NodeStorage.of(best).ifPresent(own -> {
-            storages.put(own.url(), own);
-            NodeStorage.ask(calls, connection.urls(), NodeStorage.nodesOf(best.body()), storages)
-                    .completeOnTimeout(null, STORAGE_WAIT_MS, TimeUnit.MILLISECONDS)
-                    .join();
-        });
+    private static List<String> erasures(NodeStates states) {
         List<String> lines = new ArrayList<>();
-        for (NodeStorage storage : storages.values()) {
+        for (NodeStorage storage : states.storages().values()) {
             if (storage.pendingErasures() > 0) {
                 lines.add(storage.url() + " has "
                         + Words.count(storage.pendingErasures(), "pending erasure", "pending erasures")
@@ -116,8 +117,8 @@ final class ShowStatus implements Callable<Integer> {
         return state.get("storage") instanceof JsonObject storage && storage.getBoolean("full", false);
     }
 
-    private static Table table(JsonObject state) {
-        Table table = new Table("NODE", "ROLE", "HEALTH", "END", "LAG", "PROBLEM");
+    private static Table table(JsonObject state, NodeStates states) {
+        Table table = new Table("NODE", "ROLE", "HEALTH", "END", "LAG", "VERSION", "PROBLEM");
         String self = text(state, "url");
         String failure = state.get("storage") instanceof JsonObject storage ? storage.getString("failure", "") : "";
         table.add(
@@ -126,6 +127,7 @@ final class ShowStatus implements Callable<Integer> {
                 failure.isEmpty() ? "healthy" : "failed",
                 text(state, "end"),
                 text(state, "lag"),
+                states.version(self).orElse("-"),
                 failure);
         if (state.getString("role").equals("PRIMARY")) {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
@@ -138,13 +140,19 @@ final class ShowStatus implements Callable<Integer> {
                         word(node, "health"),
                         isUnknown ? "-" : text(node, "acknowledged"),
                         isUnknown ? "-" : text(node, "lag"),
+                        states.version(text(node, "url")).orElse("-"),
                         node.getString("lastError", ""));
             }
         } else {
             state.getJsonArray("members").getValuesAs(JsonString::getString).stream()
                     .filter(url -> !url.equals(self))
-                    .forEach(
-                            url -> table.add(url, url.equals(text(state, "primary")) ? "primary" : "-", "-", "-", "-"));
+                    .forEach(url -> table.add(
+                            url,
+                            url.equals(text(state, "primary")) ? "primary" : "-",
+                            "-",
+                            "-",
+                            "-",
+                            states.version(url).orElse("-")));
         }
         return table;
     }

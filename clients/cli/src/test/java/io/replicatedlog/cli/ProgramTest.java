@@ -241,9 +241,9 @@ class ProgramTest {
         node.on("/cluster", 200, secondary("http://a", 0)).on("/cluster/primary", 200, PRIMARY);
 
         assertThat(run("status")).isEqualTo(new Result(0, """
-                NODE      ROLE     HEALTH     END  LAG  PROBLEM
-                http://a  primary  healthy    9    -
-                http://b  learner  unhealthy  4    5    refused
+                NODE      ROLE     HEALTH     END  LAG  VERSION  PROBLEM
+                http://a  primary  healthy    9    -    <0.4.0
+                http://b  learner  unhealthy  4    5    -        refused
                 Log L, epoch 2: start 0, committed 9
                 """, ""));
     }
