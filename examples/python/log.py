@@ -8,10 +8,10 @@ import time
 import urllib.error
 import urllib.request
 import uuid
+from pathlib import Path
 from typing import Any
 
 NODES = os.environ.get("REPLICATEDLOG_URL", "http://localhost:8080").split(",")
-TOKEN = os.environ.get("REPLICATEDLOG_TOKEN")
 TLS = ssl.create_default_context(cafile=os.environ.get("REPLICATEDLOG_CACERT"))
 
 
@@ -23,6 +23,12 @@ class Refused(Exception):
         self.status = status
 
 
+def token() -> str:
+    """Reads the file for each call, so a renewed token needs no restart."""
+    file = os.environ.get("REPLICATEDLOG_TOKEN_FILE")
+    return (Path(file).read_text("utf-8-sig") if file else os.environ.get("REPLICATEDLOG_TOKEN", "")).strip()
+
+
 def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
     """Reads, or appends a body. Tries node after node until one answers. Returns the answer and the id of the log."""
     headers = {"Content-Type": "application/json"}
@@ -30,8 +36,8 @@ def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
         headers["Idempotency-Key"] = str(uuid.uuid4())  # the same for each try, so the log stores the body once
     if log_id:
         headers["Log-Id"] = log_id  # a restored log has other entries at the same offsets, and refuses this id
-    if TOKEN:
-        headers["Authorization"] = f"Bearer {TOKEN}"
+    if bearer := token():
+        headers["Authorization"] = f"Bearer {bearer}"
     data = None if body is None else json.dumps(body).encode()
     while True:
         request = urllib.request.Request(f"{NODES[0]}/api/v1/{path}", data, headers)

@@ -29,7 +29,9 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 
@@ -73,6 +75,9 @@ public class ReplicationBean {
 
     /** Run when another node leads than before. */
     private final List<Runnable> primaryListeners = new CopyOnWriteArrayList<>();
+
+    /** The members for which {@link #openClients} has run. */
+    private final Set<Member> opened = ConcurrentHashMap.newKeySet();
 
     /** The {@link #executor}, asked again while it has no thread. */
     private Executor replicators;
@@ -173,14 +178,18 @@ public class ReplicationBean {
         };
     }
 
-    /** The first REST client of a kind takes a fifth of a second to build, which must not be a part of a fail-over. */
+    /**
+     * Building the first REST client of a kind, and the first heartbeat between two nodes, each take a tenth of a second or more.
+     * Neither must be a part of a fail-over.
+     */
     private void openClients() {
         node.storage().identity().load().members().stream()
                 .flatMap(members -> members.without(new Member(config.url())).stream())
-                .forEach(member -> {
+                .filter(opened::add)
+                .forEach(member -> threads.execute(() -> {
                     peers.peer(member);
-                    heartbeats.probe(member);
-                });
+                    heartbeats.probe(member).ask();
+                }));
     }
 
     /** Takes part in the cluster from now on; called once. */

@@ -38,7 +38,7 @@ class BesideEtcdBenchmark {
     private static final int WARM_ROUNDS = Integer.getInteger("peers.warm", 5);
     private static final int ROUNDS = Integer.getInteger("peers.rounds", 5);
     private static final int THREADS = 64;
-    private static final int EVENTS = 2 * SECONDS;
+    private static final int EVENTS = 3 * SECONDS;
     private static final String MESSAGE = "x".repeat(100);
 
     private final AtomicLong numbers = new AtomicLong();

@@ -42,16 +42,18 @@ final class EtcdCluster implements AutoCloseable {
         String all = IntStream.range(0, NODES)
                 .mapToObj(each -> "n" + each + "=" + peer(each))
                 .collect(Collectors.joining(","));
-        return new ProcessBuilder(
-                        "etcd",
-                        "--name=n" + node,
-                        "--data-dir=" + directory.resolve("n" + node),
-                        "--listen-client-urls=" + client(node),
-                        "--advertise-client-urls=" + client(node),
-                        "--listen-peer-urls=" + peer(node),
-                        "--initial-advertise-peer-urls=" + peer(node),
-                        "--initial-cluster=" + all,
-                        "--initial-cluster-state=" + state)
+        List<String> command = new ArrayList<>(NetworkCut.launcher(node));
+        command.addAll(List.of(
+                "etcd",
+                "--name=n" + node,
+                "--data-dir=" + directory.resolve("n" + node),
+                "--listen-client-urls=" + client(node),
+                "--advertise-client-urls=" + client(node),
+                "--listen-peer-urls=" + peer(node),
+                "--initial-advertise-peer-urls=" + peer(node),
+                "--initial-cluster=" + all,
+                "--initial-cluster-state=" + state));
+        return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("n" + node + ".log").toFile()))
@@ -115,21 +117,27 @@ final class EtcdCluster implements AutoCloseable {
     /**
      * A put that a follower has passed to the lost leader is never answered, so the client waits only briefly for each.
      *
-     * @param signal {@code KILL} or {@code STOP}
-     * @return the time from that signal to the leader until the next successful put
+     * @param fault {@code KILL}, {@code STOP}, or {@code CUT} for the network
+     * @return the time from that fault of the leader until the next successful put
      */
-    Duration loseLeader(String signal) throws IOException {
+    Duration loseLeader(String fault) throws IOException {
         awaitPuts();
         Pause.ofMs(1_000);
         int leader = leader();
         Process lost = processes.get(leader);
         LogClient follower = new LogClient(client((leader + 1) % NODES), Duration.ofMillis(50));
-        long startedAt = System.nanoTime();
-        Command.run("kill", "-" + signal, Long.toString(lost.pid()));
-        while (!put(follower)) {
-            Pause.ofMs(1);
+        int port = FIRST_PORT + 2 * leader;
+        Duration gap;
+        try (NetworkCut cut = fault.equals("CUT") ? new NetworkCut(leader, port + "," + (port + 1)) : null) {
+            long startedAt = System.nanoTime();
+            if (cut == null) {
+                Command.run("kill", "-" + fault, Long.toString(lost.pid()));
+            }
+            while (!put(follower)) {
+                Pause.ofMs(1);
+            }
+            gap = Duration.ofNanos(System.nanoTime() - startedAt);
         }
-        Duration gap = Duration.ofNanos(System.nanoTime() - startedAt);
         lost.destroyForcibly().onExit().join();
         processes.set(leader, start(leader, "existing"));
         return gap;

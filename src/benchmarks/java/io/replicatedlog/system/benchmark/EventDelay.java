@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 final class EventDelay {
 
     private static final int QUIET_MS = 500;
-    private static final int WARM_UP = 100;
+    private static final int WARM_UP = 400;
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 

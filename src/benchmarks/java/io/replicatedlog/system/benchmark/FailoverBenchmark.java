@@ -6,8 +6,10 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.system.fixture.KeyedWriter;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.LibertyNode.Place;
 import io.replicatedlog.system.fixture.Pause;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -29,28 +32,50 @@ class FailoverBenchmark {
     private final Map<String, List<Duration>> gaps = new LinkedHashMap<>();
     private final Random random = new Random(1);
 
+    /** The faults that leave the process alive come first, on warm nodes. After each kill, one node is new. */
     @Test
     void shouldMeasureFailovers() throws IOException {
-        try (LibertyCluster cluster = LibertyCluster.start("bench-failover", 2, DEFAULTS);
+        List<Place> places = IntStream.range(0, 3)
+                .mapToObj(node -> new Place("127.0.0.1", NetworkCut.launcher(node + 3), Map.of()))
+                .toList();
+        try (LibertyCluster cluster = LibertyCluster.prepare("bench-failover", DEFAULTS, places, url -> url)
+                        .start();
                 EtcdCluster etcd = new EtcdCluster()) {
+            warmUp(cluster);
             for (int i = 0; i < TIMES; i++) {
                 note("SIGSTOP", measure(cluster, false, (primary, other) -> primary.freeze()));
                 note("SIGSTOP, the Java client", measure(cluster, true, (primary, other) -> primary.freeze()));
                 note("promote", measure(cluster, false, (primary, other) -> promote(other)));
+                note("etcd: SIGSTOP", etcd.loseLeader("STOP"));
+                if (NetworkCut.IS_POSSIBLE) {
+                    note("a cut network", measure(cluster, false, null));
+                    note("etcd: a cut network", etcd.loseLeader("CUT"));
+                }
+            }
+            for (int i = 0; i < TIMES; i++) {
                 note("SIGKILL", measure(cluster, false, (primary, other) -> primary.kill()));
-                if (i % 4 == 0) {
+                if (i % 2 == 0) {
                     note("SIGKILL, the Java client", measure(cluster, true, (primary, other) -> primary.kill()));
-                } else if (i % 4 == 2) {
+                } else if (i % 4 == 1) {
                     note(
                             "SIGTERM, until the process has ended",
                             measure(cluster, false, (primary, other) -> primary.stop()));
                 }
                 note("etcd: SIGKILL", etcd.loseLeader("KILL"));
-                note("etcd: SIGSTOP", etcd.loseLeader("STOP"));
             }
         } finally {
             gaps.forEach((fault, times) -> System.out.printf("peers: %-26s %s%n", fault, describe(times)));
         }
+    }
+
+    private static void warmUp(LibertyCluster cluster) {
+        for (LibertyNode node : cluster.nodes()) {
+            cluster.awaitAllCaughtUp();
+            promote(node);
+            cluster.awaitAllCaughtUp();
+            Wrk.append(node.url(), 4, 5, 100, "majority");
+        }
+        Pause.ofMs(5_000);
     }
 
     private void note(String fault, Duration gap) {
@@ -64,7 +89,7 @@ class FailoverBenchmark {
                 .isEqualTo(200);
     }
 
-    /** @param fault receives the primary, and the node that the writers call */
+    /** @param fault receives the primary, and the node that the writers call; {@code null} cuts the primary off */
     private Duration measure(
             LibertyCluster cluster, boolean withJavaClient, BiConsumer<LibertyNode, LibertyNode> fault) {
         LibertyNode primary = cluster.awaitLeader();
@@ -72,25 +97,38 @@ class FailoverBenchmark {
                 cluster.nodes().stream().filter(node -> node != primary).toList();
         LibertyNode other = others.get(random.nextInt(others.size()));
         Duration gap;
-        try (KeyedWriter writer = withJavaClient ? null : new KeyedWriter(other.client());
+        try (KeyedWriter writer = new KeyedWriter(other.client());
                 LogClient log = LogClient.of(
                         cluster.nodes().stream().map(LibertyNode::url).toArray(String[]::new))) {
             log.append("finds the primary").toCompletableFuture().join();
             Pause.ofMs(500 + random.nextInt(250));
-            long startedAt = System.nanoTime();
-            fault.accept(primary, other);
-            if (writer == null) {
-                log.append("x").toCompletableFuture().join();
-            } else {
-                assertThat(KeyedWriter.append(other.client(), "timed", "x").status())
-                        .isEqualTo(200);
+            assertThat(writer.answers()).isPositive();
+            try (NetworkCut cut = fault == null ? cutOff(cluster, primary) : null) {
+                long startedAt = System.nanoTime();
+                if (cut == null) {
+                    fault.accept(primary, other);
+                }
+                if (withJavaClient) {
+                    log.append("x").toCompletableFuture().join();
+                } else {
+                    assertThat(KeyedWriter.append(other.client(), "timed", "x").status())
+                            .isEqualTo(200);
+                }
+                gap = Duration.ofNanos(System.nanoTime() - startedAt);
             }
-            gap = Duration.ofNanos(System.nanoTime() - startedAt);
         }
         boolean isRestarted = !primary.isRunning();
-        cluster.heal();
+        cluster.restart();
+        Pause.ofMs(500); // the former primary learns of its successor
+        cluster.awaitAllCaughtUp();
         Pause.ofMs(isRestarted ? 3_000 : 0); // the new process compiles
         return gap;
+    }
+
+    private static NetworkCut cutOff(LibertyCluster cluster, LibertyNode node) {
+        return new NetworkCut(
+                cluster.nodes().indexOf(node) + 3,
+                Integer.toString(URI.create(node.url()).getPort()));
     }
 
     private static String describe(List<Duration> gaps) {
