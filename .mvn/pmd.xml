@@ -28,7 +28,7 @@
   <rule ref="category/java/bestpractices.xml/UnusedLocalVariable"/>
   <rule ref="category/java/bestpractices.xml/UnusedPrivateField"/>
 
-  <!-- The files of release 67b963b are exempt, in any folder. Add no name. -->
+  <!-- The files of release 0.2.0 are exempt, in any folder. Add no name. -->
   <exclude-pattern>(?x) .*/(
     AcceptedAppend | AccessControlIT | AckRounds | AckRoundsTest | Acknowledgement | Acknowledgements | AcknowledgementsTest | Allocations |
     ApiForTestsIT | Append | AppendAnswer | AppendBenchmark | AppendCondition | AppendConditionTest | AppendDeadlines | AppendDeadlinesTest

@@ -212,4 +212,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left"
-          description: "Clients and other nodes refuse an expired certificate. Replace the key store: docs/security.md#tls"
+          description: "Clients and other nodes refuse an expired certificate. Renew it: docs/security.md#tls"

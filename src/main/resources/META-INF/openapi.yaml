@@ -1961,10 +1961,10 @@ components:
           description: What happened in this case, and what to do
         appended:
           type: string
-          enum: ["no", "yes", unknown]
+          enum: ["no", unknown]
           description: >-
             What became of the messages of this request. no: nothing was stored, it is safe to repeat; unknown: they may be
-            in the log. No node sends yes
+            in the log
         stream:
           type: string
           description: With end-moved, the stream whose condition does not hold

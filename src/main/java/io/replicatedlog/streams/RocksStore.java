@@ -34,7 +34,7 @@ public final class RocksStore implements SortedStore {
     /** The free space that writes need. With less, the index would take the last space from the log. */
     private static final long MIN_FREE_BYTES = 64L << 20;
 
-    /** The index files of release 67b963b. */
+    /** The index files of release 0.2.0. */
     private static final String FORMER_FILES = "{streams,streams.new,*.streams,*.streams.new}";
 
     private final Path dataDirectory;

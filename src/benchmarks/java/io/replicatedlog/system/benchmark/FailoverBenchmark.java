@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,21 +28,20 @@ import org.junit.jupiter.api.Test;
 class FailoverBenchmark {
 
     private static final int TIMES = Integer.getInteger("bench.times", 20);
+    private static final boolean IS_WARM = !Boolean.getBoolean("bench.cold");
     private static final Map<String, String> DEFAULTS = Map.of("REPLICATEDLOG_FAILOVER", "", "JVM_ARGS", "");
+
+    /** The numbers below are those of etcd's nodes. */
+    private static final int FIRST_CUT = 3;
 
     private final Map<String, List<Duration>> gaps = new LinkedHashMap<>();
     private final Random random = new Random(1);
 
-    /** The faults that leave the process alive come first, on warm nodes. After each kill, one node is new. */
     @Test
-    void shouldMeasureFailovers() throws IOException {
-        List<Place> places = IntStream.range(0, 3)
-                .mapToObj(node -> new Place("127.0.0.1", NetworkCut.launcher(node + 3), Map.of()))
-                .toList();
-        try (LibertyCluster cluster = LibertyCluster.prepare("bench-failover", DEFAULTS, places, url -> url)
-                        .start();
+    void shouldMeasureSilentPrimaries() throws IOException {
+        try (LibertyCluster cluster = start();
                 EtcdCluster etcd = new EtcdCluster()) {
-            warmUp(cluster);
+            cluster.nodes().forEach(node -> warmUp(cluster, node, 5));
             for (int i = 0; i < TIMES; i++) {
                 note("SIGSTOP", measure(cluster, false, (primary, other) -> primary.freeze()));
                 note("SIGSTOP, the Java client", measure(cluster, true, (primary, other) -> primary.freeze()));
@@ -52,30 +52,51 @@ class FailoverBenchmark {
                     note("etcd: a cut network", etcd.loseLeader("CUT"));
                 }
             }
+        }
+    }
+
+    @Test
+    void shouldMeasureEndedPrimaries() throws IOException {
+        try (LibertyCluster cluster = start();
+                EtcdCluster etcd = new EtcdCluster()) {
+            cluster.nodes().forEach(node -> warmUp(cluster, node, 5));
             for (int i = 0; i < TIMES; i++) {
                 note("SIGKILL", measure(cluster, false, (primary, other) -> primary.kill()));
-                if (i % 2 == 0) {
+                if (i % 4 == 0) {
                     note("SIGKILL, the Java client", measure(cluster, true, (primary, other) -> primary.kill()));
-                } else if (i % 4 == 1) {
+                } else if (i % 4 == 2) {
                     note(
                             "SIGTERM, until the process has ended",
                             measure(cluster, false, (primary, other) -> primary.stop()));
                 }
                 note("etcd: SIGKILL", etcd.loseLeader("KILL"));
             }
-        } finally {
-            gaps.forEach((fault, times) -> System.out.printf("peers: %-26s %s%n", fault, describe(times)));
         }
     }
 
-    private static void warmUp(LibertyCluster cluster) {
-        for (LibertyNode node : cluster.nodes()) {
-            cluster.awaitAllCaughtUp();
-            promote(node);
-            cluster.awaitAllCaughtUp();
-            Wrk.append(node.url(), 4, 5, 100, "majority");
-        }
-        Pause.ofMs(5_000);
+    @AfterEach
+    void report() {
+        gaps.forEach((fault, times) -> System.out.printf("peers: %-26s %s%n", fault, describe(times)));
+    }
+
+    private static LibertyCluster start() {
+        List<Place> places = IntStream.range(0, 3)
+                .mapToObj(node -> new Place("127.0.0.1", NetworkCut.launcher(FIRST_CUT + node), Map.of()))
+                .toList();
+        return LibertyCluster.prepare("bench-failover", DEFAULTS, places, url -> url)
+                .start();
+    }
+
+    /** Lets a new process load and compile the code of a primary, and then makes it a secondary. */
+    private static void warmUp(LibertyCluster cluster, LibertyNode node, int seconds) {
+        cluster.awaitAllCaughtUp();
+        promote(node);
+        cluster.awaitAllCaughtUp();
+        Wrk.append(node.url(), 4, seconds, 100, "majority");
+        promote(cluster.nodes().get((cluster.nodes().indexOf(node) + 1) % 3));
+        cluster.awaitAllCaughtUp();
+        KeyedWriter.append(node.client(), "warm", "x");
+        Pause.ofMs(2_000);
     }
 
     private void note(String fault, Duration gap) {
@@ -121,13 +142,17 @@ class FailoverBenchmark {
         cluster.restart();
         Pause.ofMs(500); // the former primary learns of its successor
         cluster.awaitAllCaughtUp();
-        Pause.ofMs(isRestarted ? 3_000 : 0); // the new process compiles
+        if (isRestarted && IS_WARM) {
+            warmUp(cluster, primary, 1);
+        } else if (isRestarted) {
+            Pause.ofMs(3_000);
+        }
         return gap;
     }
 
     private static NetworkCut cutOff(LibertyCluster cluster, LibertyNode node) {
         return new NetworkCut(
-                cluster.nodes().indexOf(node) + 3,
+                cluster.nodes().indexOf(node) + FIRST_CUT,
                 Integer.toString(URI.create(node.url()).getPort()));
     }
 

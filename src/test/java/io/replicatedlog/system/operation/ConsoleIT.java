@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.openqa.selenium.By;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
@@ -85,6 +86,7 @@ class ConsoleIT {
         awaitText("#appended", "stored on 3 of 3 requested nodes");
         awaitText("#appended", host(cluster.secondary(2)) + " has stored it");
         awaitText("#entries", "from the browser");
+        assertThat(find("#summary").getText()).containsPattern("version \\d+\\.\\d+\\.\\d+");
         assertThat(cluster.secondary(2).client().messages()).contains("from the browser");
         assertThat(browser.manage().logs().get(LogType.BROWSER).getAll())
                 .as("messages in the log of the browser")
@@ -569,6 +571,8 @@ class ConsoleIT {
             operate("lead", cluster.primary());
             awaitText("#lead", host(cluster.primary()) + " is the primary");
             show(cluster.primary());
+            find("#stream").sendKeys("order-*", Keys.ENTER);
+            browser.manage().window().setSize(new Dimension(1280, 1420));
             awaitEnd(500);
             cluster.secondary(2).kill();
             awaitText("#nodes li:nth-child(3)", "unreachable");

@@ -1,7 +1,9 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -50,15 +52,44 @@ class DocumentsIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"docs/api.md, 11", "docs/collect-events.md, 3"})
-    void shouldGiveTheDocumentedAnswersOfTheApi(Path page, int count) throws Exception {
+    @CsvSource({
+        "api, 11",
+        "archive, 1",
+        "audit, 4",
+        "collect-events, 3",
+        "concepts, 1",
+        "consume, 3",
+        "events, 5",
+        "evidence, 1",
+        "guarantees, 1",
+        "monitoring, 1",
+        "operations, 2",
+        "personal-data, 2",
+        "positions, 1",
+        "upgrade, 1"
+    })
+    void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {
         List<String> urls = cluster.nodes().stream().map(LibertyNode::url).toList();
-        List<Recipe> recipes = Recipe.of(page);
-        for (Recipe recipe : recipes) {
-            cluster.awaitAllCaughtUp();
-            ProcessBuilder bash = new ProcessBuilder().directory(elsewhere.toFile());
-            bash.environment().putAll(Map.of("LOG", urls.get(0), "READ", urls.get(1)));
-            recipe.cook(bash);
+        List<Recipe> recipes = Recipe.of(Path.of("docs", page + ".md"));
+        assumeTrue(
+                recipes.stream().noneMatch(recipe -> recipe.script().contains("python3"))
+                        || Command.succeeds("python3", "--version"),
+                "needs python3");
+        Path examples = Files.createSymbolicLink(
+                elsewhere.resolve("examples"), Path.of("examples").toAbsolutePath());
+        Path bin = Recipe.installProgram(elsewhere);
+        try {
+            for (Recipe recipe : recipes) {
+                cluster.awaitAllCaughtUp();
+                ProcessBuilder bash = new ProcessBuilder().directory(elsewhere.toFile());
+                bash.environment().putAll(Map.of("LOG", urls.get(0), "READ", urls.get(1)));
+                bash.environment().put("REPLICATEDLOG_URL", String.join(",", urls));
+                bash.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+                bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
+                recipe.cook(bash);
+            }
+        } finally {
+            Files.delete(examples);
         }
         assertThat(recipes).hasSize(count);
     }

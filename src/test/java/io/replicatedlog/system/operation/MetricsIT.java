@@ -107,7 +107,7 @@ class MetricsIT {
                 "monitoring/alerts.yaml",
                 "monitoring/grafana/dashboards/replicated-log.json",
                 "src/main/webapp/console/charts.js",
-                "docs/operations.md"
+                "docs/monitoring.md"
             })
     void shouldExportEveryMetricThatFilesReferTo(String file) throws IOException {
         Set<String> names = new TreeSet<>();
@@ -124,7 +124,7 @@ class MetricsIT {
 
     @Test
     void shouldDocumentEveryMetric() throws IOException {
-        String page = Files.readString(Path.of("docs/operations.md"));
+        String page = Files.readString(Path.of("docs/monitoring.md"));
 
         assertThat(metrics.names())
                 .filteredOn(name -> name.startsWith("replicatedlog_"))

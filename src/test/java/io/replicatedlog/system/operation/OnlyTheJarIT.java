@@ -119,8 +119,7 @@ class OnlyTheJarIT {
         assertThat(url).startsWith("https://");
         String auditor = "export REPLICATEDLOG_TOKEN_FILE=reader-token REPLICATEDLOG_URL=" + url + "\n";
         List<Recipe> page = Recipe.of(Path.of("docs/audit.md"));
-        assertThat(page).hasSize(2);
-        for (Recipe recipe : page) {
+        for (Recipe recipe : page.subList(1, 3)) { // from the first seal to a receipt
             cook(new Recipe(auditor + recipe.script(), recipe.output()));
         }
     }

@@ -32,6 +32,24 @@ record Recipe(String script, String output) {
     }
 
     /**
+     * Writes the command {@code replicated-log}, which runs the built jar with this folder as the home.
+     *
+     * @return the directory for the {@code PATH}
+     */
+    static Path installProgram(Path folder) throws IOException {
+        Path bin = Files.createDirectory(folder.resolve("bin"));
+        Path launcher = Files.writeString(bin.resolve("replicated-log"), """
+                #!/bin/sh
+                exec '%s/bin/java' -XX:TieredStopAtLevel=1 -Duser.home='%s' -jar '%s' "$@"
+                """.formatted(
+                        System.getProperty("java.home"),
+                        folder,
+                        Path.of("target/replicated-log.jar").toAbsolutePath()));
+        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        return bin;
+    }
+
+    /**
      * Runs the script and compares its output.
      *
      * @param bash has the working directory and the environment

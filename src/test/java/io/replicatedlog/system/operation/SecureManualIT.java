@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the start of {@code docs/security.md} with the jar: from {@code init} to a revoked token and a renewed certificate. */
+/** Follows the start of {@code docs/security.md} with the jar, and then the other pages that need TLS and tokens. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @SideBySide
 class SecureManualIT {
@@ -29,15 +29,7 @@ class SecureManualIT {
 
     @BeforeEach
     void install() throws IOException {
-        Path launcher = Files.createDirectory(folder.resolve("bin")).resolve("replicated-log");
-        Files.writeString(launcher, """
-                #!/bin/sh
-                exec '%s/bin/java' -XX:TieredStopAtLevel=1 -Duser.home='%s' -jar '%s' "$@"
-                """.formatted(
-                        System.getProperty("java.home"),
-                        folder,
-                        Path.of("target/replicated-log.jar").toAbsolutePath()));
-        assertThat(launcher.toFile().setExecutable(true)).isTrue();
+        Recipe.installProgram(folder);
     }
 
     @AfterEach
@@ -69,10 +61,40 @@ class SecureManualIT {
             cook(onOwnPorts(exports + recipe.script()), onOwnPorts(recipe.output()));
         }
 
+        List<Recipe> access = Recipe.of(Path.of("docs/access.md"));
+        assertThat(access).hasSize(1);
+        cook(onOwnPorts(exports) + access.get(0).script(), access.get(0).output());
+        goToProduction(onOwnPorts(exports));
+        runSecondLog(onOwnPorts(exports));
+
         cook(
                 "ls prod/*/data/identity | wc -l; grep -h CWWKO0219I .replicated-log/*/*/logs/messages.log | grep -vc ssl || :",
                 "3\n0");
         cook("grep -hE 'ERROR|CWPKI....[EW]' localhost-*.log | grep -v CWWKO0801E || :", "");
+    }
+
+    /** The machines of that page do not exist, so its commands use the running nodes after the first step. */
+    private void goToProduction(String exports) throws Exception {
+        List<Recipe> page = Recipe.of(Path.of("docs/production.md"));
+        assertThat(page).hasSize(4);
+        cook("mkdir other; cd other\n" + page.get(0).script(), page.get(0).output());
+        for (Recipe recipe : page.subList(1, page.size())) {
+            cook(exports + "export REPLICATEDLOG_TOKEN_FILE=admin.token\n" + recipe.script(), recipe.output());
+        }
+    }
+
+    /** As the template unit does: the directory of a running node, with other variables. */
+    private void runSecondLog(String exports) throws Exception {
+        cook(exports + """
+                bulk=https://localhost:18864
+                HTTPS_PORT=18864 REPLICATEDLOG_NODES=$bulk REPLICATEDLOG_ADVERTISED_URL=$bulk \\
+                  REPLICATEDLOG_DATA_DIRECTORY=$PWD/bulk replicated-log --config prod/localhost-18861 >bulk.log 2>&1 &
+                echo $! >>pids
+                until curl --cacert prod/ca.pem -fso /dev/null $bulk/api/v1/ready; do sleep 1; done
+                echo bulky | replicated-log append order-17 --url $bulk --token-file orders.token
+                replicated-log read order-17 --url $bulk --token-file orders.token
+                replicated-log read order-17 --token-file orders.token
+                """, "bulky\nplaced\npaid");
     }
 
     @Test

@@ -245,7 +245,7 @@ final class SealLog implements Callable<Integer> {
         return !found.isEmpty() && !sealer.hasSealed(found.get(0));
     }
 
-    /** As {@link #differs}, and also true for an erasure that release 0b6fb25 has sealed as a message. */
+    /** As {@link #differs}, and also true for an erasure that release 0.3.0 has sealed as a message. */
     private static boolean needsNewLeaf(long offset, Sealer sealer, Feed feed, FeedPage head) throws IOException {
         List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
         return !found.isEmpty() && (!sealer.hasSealed(found.get(0)) || sealer.lacksErasure(found.get(0)));

@@ -243,7 +243,7 @@ class ProgramTest {
         assertThat(run("status")).isEqualTo(new Result(0, """
                 NODE      ROLE     HEALTH     END  LAG  VERSION  PROBLEM
                 http://a  primary  healthy    9    -    <0.4.0
-                http://b  learner  unhealthy  4    5    -        refused
+                http://b  learner  unhealthy  4    5    <0.4.0   refused
                 Log L, epoch 2: start 0, committed 9
                 """, ""));
     }
@@ -287,7 +287,7 @@ class ProgramTest {
 
         assertThat(node.requests)
                 .extracting(StubNode.Request::authorization)
-                .containsExactly("Bearer first", "Bearer second");
+                .containsExactly("Bearer first", "Bearer first", "Bearer second", "Bearer second");
         assertFailure(run("status", "--cacert", file.toString()), "is no PEM file");
     }
 
@@ -343,7 +343,7 @@ class ProgramTest {
     void shouldShowNoEndOfANodeThatHasNeverAnswered() {
         node.on("/cluster", 200, PRIMARY.replace("'acknowledged':4,'lag':5", "'acknowledged':0,'lag':9"));
 
-        assertThat(run("status").out()).contains("http://b  learner  unhealthy  -    -    refused");
+        assertThat(run("status").out()).contains("http://b  learner  unhealthy  -    -    -        refused");
     }
 
     @Test

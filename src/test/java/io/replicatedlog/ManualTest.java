@@ -1,0 +1,80 @@
+package io.replicatedlog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Rules for the manual as a whole. */
+class ManualTest {
+
+    private static final Path TESTS = Path.of("src/test/java/io/replicatedlog/system/operation");
+
+    /** The tests that run a page's examples in place of {@code DocumentsIT}. */
+    private static final Map<String, String> RUN_BY = Map.of(
+            "access.md", "SecureManualIT",
+            "command-line.md", "OnlyTheJarIT",
+            "production.md", "SecureManualIT",
+            "security.md", "SecureManualIT",
+            "tutorial.md", "TutorialIT");
+
+    static List<String> pages() throws IOException {
+        try (var files = Files.list(Path.of("docs"))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".md") && !name.equals("README.md"))
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void shouldBeInTheIndex(String page) throws IOException {
+        assertThat(text("docs/README.md")).contains("](" + page + ")");
+    }
+
+    @Test
+    void shouldRunEveryExampleThatShowsItsOutput() throws IOException {
+        for (String page : pages()) {
+            if (text("docs/" + page).contains("```\n\n```text\n")) {
+                assertThat(Files.readString(TESTS.resolve(RUN_BY.getOrDefault(page, "DocumentsIT") + ".java")))
+                        .as(page)
+                        .containsAnyOf("\"docs/" + page + "\"", "\"" + page.replace(".md", ", "));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("pages")
+    void shouldNameReleasesAndNoCommits(String page) throws IOException {
+        assertThat(text("docs/" + page)).doesNotContain("197f5b3", "67b963b", "0b6fb25");
+    }
+
+    @Test
+    void shouldHaveOneVersion() throws IOException {
+        String version = Pattern.compile("<version>(.*)</version>")
+                .matcher(text("pom.xml"))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+
+        assertThat(text("CHANGELOG.md").lines().filter(line -> line.startsWith("## ")))
+                .first()
+                .isEqualTo("## " + version);
+        assertThat(text("Containerfile")).contains("image.version=\"" + version + "\"");
+        assertThat(text("docs/java-client.md")).contains("<version>" + version + "</version>");
+        assertThat(text("docs/command-line.md")).contains("replicated-log-" + version + ".jar");
+        assertThat(text("docs/upgrade.md")).contains("replicated-log " + version);
+    }
+
+    private static String text(String file) throws IOException {
+        return Files.readString(Path.of(file));
+    }
+}
