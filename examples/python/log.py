@@ -4,6 +4,7 @@ import http.client
 import json
 import os
 import ssl
+import sys
 import time
 import urllib.error
 import urllib.request
@@ -39,6 +40,7 @@ def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
     if bearer := token():
         headers["Authorization"] = f"Bearer {bearer}"
     data = None if body is None else json.dumps(body).encode()
+    warn_at = time.monotonic() + 5
     while True:
         request = urllib.request.Request(f"{NODES[0]}/api/v1/{path}", data, headers)
         try:
@@ -51,5 +53,8 @@ def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
         except (OSError, http.client.HTTPException) as error:
             if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
                 raise
+            if time.monotonic() >= warn_at:
+                print(f"Still trying; {NODES[0]} fails with: {error}", file=sys.stderr)
+                warn_at += 60
         NODES.append(NODES.pop(0))
         time.sleep(0.2)

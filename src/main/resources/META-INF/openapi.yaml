@@ -1427,6 +1427,9 @@ components:
         reason:
           type: string
           description: Up to 1,000 bytes. It stays in the log, and cannot be erased
+        trimmed:
+          type: boolean
+          description: Records the erasure also if the log has trimmed the messages, so that archives apply it. Not with until
 
     Erasure:
       type: object

@@ -55,7 +55,9 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
     }
 
     private static String role(String kind, String streams) {
-        return streams.isEmpty() ? kind : kind + ':' + streams;
+        String role = streams.isEmpty() ? kind : kind + ':' + streams;
+        boolean isOfConsumer = streams.matches("(consumer|failed):[^*]+");
+        return isOfConsumer ? Rights.CONSUMER + streams.substring(streams.indexOf(':')) + ", or " + role : role;
     }
 
     public boolean isRevoked() {

@@ -20,7 +20,7 @@ public final class Rights {
     /** May send every request, including those of the testing API. */
     public static final String ADMIN = "log-admin";
 
-    private static final String CONSUMER = "log-consumer";
+    static final String CONSUMER = "log-consumer";
     private static final Set<String> UNLIMITED = Set.of(READER, WRITER, BACKUP, ADMIN);
 
     /** The rights of every client without client authentication. */

@@ -29,6 +29,9 @@ public final class ErasureRequests {
     /** The longest wait for a majority. It is shorter than the time-out of a node that forwards the request. */
     private static final int TIMEOUT_MS = 5_000;
 
+    private static final String ERASE_TRIMMED =
+            "To erase trimmed messages from an archive, add --trimmed, or \"trimmed\":true";
+
     private final ShownRecords shown;
     private final Selections selections;
     private final AppendIntake intake;
@@ -66,13 +69,34 @@ public final class ErasureRequests {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE,
                     selections.lacksStreams(erasure)
-                            ? "The log has no stream " + streams
-                                    + ": check the name, unless all its entries are trimmed"
+                            ? "The log has no stream " + streams + ": check the name" + ifTrimmed()
                             : "No message of " + streams
                                     + until.map(time -> " from before " + time + " is left, or there never was one")
-                                            .orElse(" is left: all are erased or trimmed"));
+                                            .orElse(" is left: all are erased or trimmed" + ifTrimmed()));
         }
         return append(erasure, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), cause, logId);
+    }
+
+    /**
+     * As {@link #eraseStreams}, but also if only backups may have the messages. They apply the erasure once they have it.
+     *
+     * @param streams a valid {@link Erasure#streams}
+     */
+    public CompletionStage<Committed> eraseTrimmedStreams(String streams, Cause cause) {
+        return shown.log().start() == 0
+                ? eraseStreams(streams, Optional.empty(), cause)
+                : append(new Erasure(streams, shown.log().end()), "", cause, logId());
+    }
+
+    /** As {@link #eraseEntry}, but also if only backups may have the message. */
+    public CompletionStage<Committed> eraseTrimmedEntry(long offset, Cause cause) {
+        return offset < shown.log().start()
+                ? append(Erasure.ofEntry(offset), "", cause, logId())
+                : eraseEntry(offset, cause);
+    }
+
+    private String ifTrimmed() {
+        return shown.log().start() == 0 ? "" : ". " + ERASE_TRIMMED;
     }
 
     /** @throws io.replicatedlog.log.TrimmedException if the entry is trimmed */

@@ -190,6 +190,16 @@ class ArchiveTest {
     }
 
     @Test
+    void shouldWarnOfACopyThatLacksTheOldestEntries() throws IOException {
+        tasks.copy(archive, OptionalLong.of(parts.get(1).from()), folder.resolve("short"), false);
+        assertThat(lines).noneMatch(line -> line.contains("lacks the older entries"));
+
+        tasks.copy(folder.resolve("short"), ALL, folder.resolve("copy"), false);
+
+        assertThat(lines).anyMatch(line -> line.contains("lacks the older entries"));
+    }
+
+    @Test
     void shouldJoinBackupsOverAGapOnlyWithConsentAndNeverHideIt() throws IOException {
         Path later = folder.resolve("later");
         SampleArchive.add(later, LOG, entries(36, 39), PART_BYTES);

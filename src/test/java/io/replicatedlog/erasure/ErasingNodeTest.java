@@ -197,6 +197,25 @@ class ErasingNodeTest {
     }
 
     @Test
+    void shouldRecordAnErasureOfTrimmedMessagesOnlyOnRequest() {
+        start();
+        append("customer-1", "archived");
+        assertRefused(Reason.NOTHING_TO_ERASE, () -> node.erasures().eraseTrimmedStreams("customer-", CAUSE));
+        append("customer-2", "kept");
+        node.primaryLog().trim(1);
+        assertThatThrownBy(() -> erase("customer-1")).hasMessageContaining("--trimmed");
+
+        finish(node.erasures().eraseTrimmedStreams("customer-1", CAUSE));
+        finish(node.erasures().eraseTrimmedEntry(0, CAUSE));
+        time.advance(400_000);
+
+        assertThat(Erasure.at(node.storage().log(), 2)).contains(new Erasure("customer-1", 2));
+        assertThat(Erasure.at(node.storage().log(), 3)).contains(Erasure.ofEntry(0));
+        assertThat(node.storage().log().erasedUntil()).isEqualTo(4);
+        assertThat(files()).contains("kept");
+    }
+
+    @Test
     void shouldRefuseAnErasureUntilEveryMemberReadsIt() {
         settings.put("replicatedlog.record-version", "2");
         start();

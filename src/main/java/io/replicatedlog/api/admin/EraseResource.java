@@ -56,6 +56,7 @@ public class EraseResource {
     private static final String UNTIL = "until";
     private static final String OFFSET = "offset";
     private static final String REASON = "reason";
+    private static final String TRIMMED = "trimmed";
 
     @Inject
     private ReplicatedLogNode node;
@@ -124,10 +125,18 @@ public class EraseResource {
                     ProblemType.BAD_REQUEST,
                     "Send either \"streams\", such as \"customer-17\" or \"mail-*\", optionally with \"until\", or one \"offset\"");
         }
+        boolean mayBeTrimmed = Boolean.parseBoolean(members.get(TRIMMED));
+        if (mayBeTrimmed && members.containsKey(UNTIL)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "\"trimmed\" cannot have \"until\": the log does not know the times of trimmed entries");
+        }
         Cause cause = new Cause(members.getOrDefault(REASON, ""), writer);
         if (members.containsKey(OFFSET)) {
             long offset = Query.number(OFFSET, members.get(OFFSET), 0, 0, Query.MAX_OFFSET);
-            return () -> node.erasures().eraseEntry(offset, cause);
+            return () -> mayBeTrimmed
+                    ? node.erasures().eraseTrimmedEntry(offset, cause)
+                    : node.erasures().eraseEntry(offset, cause);
         }
         String streams = members.get(STREAMS);
         if (!Erasure.isSelection(streams)) {
@@ -137,13 +146,21 @@ public class EraseResource {
                             + StreamName.ALLOWED);
         }
         Optional<Instant> until = Optional.ofNullable(members.get(UNTIL)).map(EraseResource::pastTime);
-        return () -> node.erasures().eraseStreams(streams, until, cause);
+        return () -> mayBeTrimmed
+                ? node.erasures().eraseTrimmedStreams(streams, cause)
+                : node.erasures().eraseStreams(streams, until, cause);
     }
 
     private static String member(String name, Event value, JsonParser parser) {
-        if (!List.of(STREAMS, UNTIL, OFFSET, REASON).contains(name)) {
+        if (!List.of(STREAMS, UNTIL, OFFSET, REASON, TRIMMED).contains(name)) {
             throw BadRequestProblem.unread(
-                    name, "the body has \"streams\" and \"until\", or \"offset\", and \"reason\"");
+                    name, "the body has \"streams\" and \"until\", or \"offset\", and \"reason\" and \"trimmed\"");
+        }
+        if (TRIMMED.equals(name)) {
+            if (value != Event.VALUE_TRUE && value != Event.VALUE_FALSE) {
+                throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"trimmed\" must be true or false");
+            }
+            return Boolean.toString(value == Event.VALUE_TRUE);
         }
         boolean isOffset = OFFSET.equals(name);
         if (value != (isOffset ? Event.VALUE_NUMBER : Event.VALUE_STRING)) {

@@ -54,7 +54,7 @@ class DocumentsIT {
     @ParameterizedTest
     @CsvSource({
         "api, 11",
-        "archive, 1",
+        "archive, 2",
         "audit, 4",
         "collect-events, 3",
         "concepts, 1",

@@ -125,6 +125,35 @@ class ArchiveIT {
         assertThat(run("", "check archive")).contains("has an accepted gap", "holds the entries from offset 0");
     }
 
+    @Test
+    void shouldEraseMessagesThatOnlyTheArchiveHas() {
+        append("customer-1", "by its stream");
+        append("failed:mailer", "by its offset");
+        append("customer-2", "kept");
+        run(ADMIN, "audit init evidence --key key");
+        run(ADMIN, "audit seal evidence --key key");
+        run(BACKUP, "backup archive/");
+        run(ADMIN, "trim 3");
+
+        assertThat(as(ADMIN, "erase customer-1").output(1)).contains("add --trimmed");
+        assertThat(as(ADMIN, "erase --offset 1").output(1)).contains("add --trimmed");
+        assertThat(as(ADMIN, "erase customer-1 --trimmed --until 2020-01-01T00:00:00Z")
+                        .output(1))
+                .contains("cannot have \"until\"");
+        run(ADMIN, "erase customer-1 --trimmed");
+        run(ADMIN, "erase --offset 1 --trimmed");
+        assertThat(run("", "copy archive early")).contains("Erasures to apply: 0", "back up first");
+        run(ADMIN, "audit seal evidence --key key");
+        run(BACKUP, "backup archive/");
+        run("", "copy archive clean");
+
+        assertThat(new Program("sh", "-c", "cat clean/*.part | grep -aoE 'by its|kept'")
+                        .in(folder)
+                        .output())
+                .isEqualTo("kept\n");
+        assertThat(run("", "audit verify evidence --backup clean")).contains("2 of them erased");
+    }
+
     /** @return the time of the entry */
     private Instant append(String stream, String message) {
         long before = System.currentTimeMillis();

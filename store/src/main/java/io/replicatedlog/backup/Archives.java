@@ -103,7 +103,15 @@ public record Archives(Backups reports) {
             }
             long from = Math.max(start, writer.end());
             source.requireParts(found.isEmpty() ? first.orElse(0) : from, reports.notes());
+            if (found.isEmpty() && first.isEmpty() && start > 0) {
+                reports.notes()
+                        .accept(backup + " starts at offset " + start + ", so " + directory
+                                + " lacks the older entries. Keep any other copy that has them");
+            }
             Erasures erasures = source.erasures(from);
+            reports.notes()
+                    .accept("Erasures to apply: " + erasures.all().count() + ". " + backup + " ends at offset "
+                            + source.end() + "; for a later erasure, back up first");
             Consumer<Records> progress = reports.progress("Copying");
             source.read(Archive.Selection.from(from), (previousEpoch, records) -> {
                 if (records.first() > writer.end()) {

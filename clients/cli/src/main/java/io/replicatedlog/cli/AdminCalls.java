@@ -293,6 +293,12 @@ final class AdminCalls {
                 || cause instanceof UnknownHostException) {
             return "cannot connect";
         }
+        if (cause instanceof SSLException && String.valueOf(cause.getMessage()).contains("PKIX path building failed")) {
+            return "its certificate is from an unknown authority (see --cacert)";
+        }
+        if (String.valueOf(cause.getMessage()).equals("Unexpected end of file from server")) {
+            return "it closed the connection without an answer; a node with TLS needs https://";
+        }
         return CommandFailure.explain(cause) + (cause instanceof SSLException ? " (see --cacert)" : "");
     }
 }

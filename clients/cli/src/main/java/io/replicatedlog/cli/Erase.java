@@ -48,6 +48,9 @@ final class Erase implements Callable<Integer> {
             description = "Stays in the log, and cannot be erased.")
     String reason = "";
 
+    @Option(names = "--trimmed", description = "Also if only an archive still has the messages. Not with --until.")
+    boolean mayBeTrimmed;
+
     @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")
     boolean isWaiting;
 
@@ -81,6 +84,13 @@ final class Erase implements Callable<Integer> {
             throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
         }
         Answer answer = calls.request("POST", "/api/v1/erase", body(), any -> true);
+        if (answer.type().endsWith(":not-found")) {
+            throw new CommandFailure("A node is older than 0.4.0, and cannot erase; upgrade all nodes first");
+        }
+        if (answer.type().endsWith(":trimmed")) {
+            throw new CommandFailure(
+                    "The log has trimmed offset " + offset + ". To erase that message from an archive, add --trimmed");
+        }
         long last =
                 answer.isSuccess() ? answer.body().getJsonNumber("offset").longValue() : earlierErasure(calls, answer);
         String done = answer.isSuccess()
@@ -152,6 +162,9 @@ final class Erase implements Callable<Integer> {
                 json.write("until", until.toInstant().toString());
             }
             json.write("reason", reason);
+            if (mayBeTrimmed) {
+                json.write("trimmed", true);
+            }
         });
     }
 

@@ -249,6 +249,13 @@ class ProgramTest {
     }
 
     @Test
+    void shouldSayThatAnEarlierReleaseCannotErase() {
+        node.on("/cluster", 200, PRIMARY).on("/erase", 404, "{'type':'urn:replicated-log:problem:not-found'}");
+
+        assertFailure(run("erase", "customer-1", "--yes"), "upgrade all nodes");
+    }
+
+    @Test
     void shouldFailTheStatusWithAFullDisk() {
         node.on("/cluster", 200, PRIMARY.replace("'epoch'", "'storage':{'full':true},'epoch'"));
 
