@@ -145,6 +145,7 @@ class LimitedTokensIT {
 
         assertThat(folder.resolve("log.backup")).isNotEmptyFile();
         assertThat(refusals()).isEqualTo(refused);
+        assertThat(run(1, consumer, "log read consumer:other 2>&1")).contains("lacks the role log-consumer:other");
     }
 
     @Test

@@ -204,6 +204,7 @@ final class SealLog implements Callable<Integer> {
         }
         if (isReplaced) {
             throw new CommandFailure("The log was replaced: " + difference.orElse("it has another id, " + id)
+                    + (hasOtherId ? ". The evidence is of log " + sealer.logId() + ", so first check --url" : "")
                     + ". Run audit verify; to continue, use --accept-replaced with the lowest offset that differs or"
                     + " was removed" + (difference.isEmpty() ? ", or with " + end + " if there is none" : ""));
         }
