@@ -52,6 +52,7 @@ class BesideLastReleaseBenchmark {
                 String primary = cluster.primary().url();
                 String batch = LogClient.bulk(MESSAGE, 500, "majority");
                 work.add(new Work("appends, " + release, primary + "/api/v1/append", 64, "", ONE));
+                work.add(new Work("one connection, " + release, primary + "/api/v1/append", 1, "", ONE));
                 work.add(new Work("batches of 500, " + release, primary + "/api/v1/append", 8, "", batch));
                 work.add(new Work("forwarded, " + release, cluster.secondary(1).url() + "/api/v1/append", 64, "", ONE));
                 work.add(new Work("reads of 100, " + release, primary + "/api/v1/entries?limit=100", 8, "", ""));
