@@ -128,20 +128,21 @@ class ArchiveIT {
     @Test
     void shouldEraseMessagesThatOnlyTheArchiveHas() {
         append("customer-1", "by its stream");
+        long copy = primary.admin().end();
         append("failed:mailer", "by its offset");
         append("customer-2", "kept");
         run(ADMIN, "audit init evidence --key key");
         run(ADMIN, "audit seal evidence --key key");
         run(BACKUP, "backup archive/");
-        run(ADMIN, "trim 3");
+        run(ADMIN, "trim " + primary.admin().end());
 
         assertThat(as(ADMIN, "erase customer-1").output(1)).contains("add --trimmed");
-        assertThat(as(ADMIN, "erase --offset 1").output(1)).contains("add --trimmed");
+        assertThat(as(ADMIN, "erase --offset " + copy).output(1)).contains("add --trimmed");
         assertThat(as(ADMIN, "erase customer-1 --trimmed --until 2020-01-01T00:00:00Z")
                         .output(1))
                 .contains("cannot have \"until\"");
         run(ADMIN, "erase customer-1 --trimmed");
-        run(ADMIN, "erase --offset 1 --trimmed");
+        run(ADMIN, "erase --trimmed --offset " + copy);
         assertThat(run("", "copy archive early")).contains("Erasures to apply: 0", "back up first");
         run(ADMIN, "audit seal evidence --key key");
         run(BACKUP, "backup archive/");
