@@ -32,6 +32,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.ResourceBundle;
@@ -41,8 +42,8 @@ import java.util.UUID;
 @ApplicationScoped
 class ClusterState {
 
-    private static final String VERSION =
-            ResourceBundle.getBundle("io.replicatedlog.api.admin.release").getString("version");
+    private static final String VERSION = ResourceBundle.getBundle("io.replicatedlog.api.admin.release", Locale.ROOT)
+            .getString("version");
 
     @Inject
     private NodeConfig config;
