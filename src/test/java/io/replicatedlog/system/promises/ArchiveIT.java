@@ -143,7 +143,6 @@ class ArchiveIT {
                 .contains("cannot have \"until\"");
         run(ADMIN, "erase customer-1 --trimmed");
         run(ADMIN, "erase --trimmed --offset " + copy);
-        assertThat(run("", "copy archive early")).contains("Erasures to apply: 0", "back up first");
         run(ADMIN, "audit seal evidence --key key");
         run(BACKUP, "backup archive/");
         run("", "copy archive clean");

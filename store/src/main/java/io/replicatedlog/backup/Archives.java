@@ -109,9 +109,6 @@ public record Archives(Backups reports) {
                                 + " lacks the older entries. Keep any other copy that has them");
             }
             Erasures erasures = source.erasures(from);
-            reports.notes()
-                    .accept("Erasures to apply: " + erasures.all().count() + ". " + backup + " ends at offset "
-                            + source.end() + "; for a later erasure, back up first");
             Consumer<Records> progress = reports.progress("Copying");
             source.read(Archive.Selection.from(from), (previousEpoch, records) -> {
                 if (records.first() > writer.end()) {
