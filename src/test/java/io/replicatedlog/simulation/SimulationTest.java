@@ -21,7 +21,9 @@ class SimulationTest {
     @EnumSource
     void shouldKeepAllGuarantees(Kind kind) {
         List<Simulation.Report> reports = new ArrayList<>();
-        Seeds.each(SEEDS, random -> reports.add(Simulation.run(kind, random)));
+        // Damage keeps these clusters from reading most of the time, so ten seeds may have no read at all.
+        int seeds = kind == Kind.ERASED_ROT ? Math.max(20, SEEDS) : SEEDS;
+        Seeds.each(seeds, random -> reports.add(Simulation.run(kind, random)));
 
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(report -> report.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum)));

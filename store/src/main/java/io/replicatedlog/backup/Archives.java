@@ -4,6 +4,7 @@ import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +104,7 @@ public record Archives(Backups reports) {
             }
             long from = Math.max(start, writer.end());
             source.requireParts(found.isEmpty() ? first.orElse(0) : from, reports.notes());
-            if (found.isEmpty() && first.isEmpty() && start > 0) {
+            if (found.isEmpty() && first.isEmpty() && start > 0 && Files.isDirectory(backup)) {
                 reports.notes()
                         .accept(backup + " starts at offset " + start + ", so " + directory
                                 + " lacks the older entries. Keep any other copy that has them");
