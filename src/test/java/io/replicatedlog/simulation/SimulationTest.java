@@ -21,7 +21,7 @@ class SimulationTest {
     @EnumSource
     void shouldKeepAllGuarantees(Kind kind) {
         List<Simulation.Report> reports = new ArrayList<>();
-        // Damage keeps these clusters from reading most of the time, so ten seeds may have no read at all.
+        // Damage keeps these clusters from reading most of the time, so ten seeds may read no entry.
         int seeds = kind == Kind.ERASED_ROT ? Math.max(20, SEEDS) : SEEDS;
         Seeds.each(seeds, random -> reports.add(Simulation.run(kind, random)));
 
