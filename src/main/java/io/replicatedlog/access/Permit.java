@@ -34,7 +34,9 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
     }
 
     public void requireRead(String stream) {
-        require(rights().reads(stream), role(Rights.READER, stream));
+        if (!rights().reads(stream)) {
+            require(false, role(Rights.READER, stream));
+        }
     }
 
     /** @param prefix of valid characters */
@@ -51,7 +53,9 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
 
     /** @param stream empty for a condition on the whole log */
     public void requireCondition(String stream) {
-        require(rights().expects(stream), role(Rights.READER, stream));
+        if (!rights().expects(stream)) {
+            require(false, role(Rights.READER, stream));
+        }
     }
 
     private static String role(String kind, String streams) {
