@@ -115,6 +115,9 @@ class ConsoleIT {
         awaitText("#consumers tbody td:nth-child(5)", "2");
         awaitText("#consumers tbody td:last-child", "may have lost");
         assertThat(find("#consumers tbody").getText()).doesNotContain("wrong");
+
+        appendTo("consumer:tickets", "{\"deleted\":true}");
+        await().atMost(Duration.ofSeconds(30)).until(() -> !find("#consumers").isDisplayed());
     }
 
     @Test
@@ -326,7 +329,8 @@ class ConsoleIT {
             WebElement message = find("#entries li:last-child .message");
             assertThat(message.getDomProperty("textContent")).hasSize(500);
             assertThat(message.getRect().getWidth()).as("readable").isGreaterThan(250);
-            find("#entries li:last-child button").click();
+            // Not a click, which aims at a position: the sections above change their height while a node catches up.
+            find("#entries li:last-child button").sendKeys(Keys.ENTER);
             awaitText("#entries li:last-child button", "Show less");
             assertThat(browser.executeScript("return arguments[0].textContent.length", message))
                     .isEqualTo((long) MEGABYTE);
