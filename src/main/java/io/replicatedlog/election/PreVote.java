@@ -181,6 +181,7 @@ final class PreVote {
         return counted.size() + " of " + needed + " votes from other nodes" + why
                 + (incomplete.isEmpty() ? "" : "; not counted, because they may lack entries: " + incomplete)
                 + describeOldCopies()
+                + (ids.isEmpty() && !hasPrimary ? ". A new log begins once every member runs" : "")
                 + (hasPrimary ? "" : voters.remedy(granted.size()));
     }
 

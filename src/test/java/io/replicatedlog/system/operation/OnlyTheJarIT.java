@@ -87,7 +87,9 @@ class OnlyTheJarIT {
             audit();
             cook(new Recipe(
                     "REPLICATEDLOG_TOKEN_FILE= replicated-log status || echo $?", "replicated-log: …token…\n1"));
-            cook(new Recipe("REPLICATEDLOG_CACERT= replicated-log status || echo $?", "replicated-log: …--cacert…\n1"));
+            cook(new Recipe(
+                    "REPLICATEDLOG_CACERT= replicated-log status || echo $?",
+                    "replicated-log: …unknown authority (see --cacert)…\n1"));
             cook(new Recipe(
                     "! echo | REPLICATEDLOG_URL=" + url(0) + " replicated-log append -w 9",
                     "replicated-log: Line 1 failed: …"));

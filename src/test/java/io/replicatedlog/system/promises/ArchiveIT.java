@@ -66,7 +66,8 @@ class ArchiveIT {
             run(ADMIN, "audit seal evidence --key key");
             day += " --until " + append("audit-1", "too late");
             run(BACKUP, "backup archive/");
-            assertThat(run(ADMIN, "trim --archived archive --keep 1d")).startsWith("Deleted 0 entries");
+            assertThat(run(ADMIN, "trim --archived archive --keep 1d"))
+                    .startsWith("Deleted 0 entries: no entry is both archived and older than 1d");
             assertThat(primary.admin()
                             .post("/api/v1/erase", "{\"streams\":\"audit-2\",\"reason\":\"asked\"}")
                             .status())

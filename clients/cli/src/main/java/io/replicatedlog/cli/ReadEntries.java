@@ -175,6 +175,7 @@ final class ReadEntries implements Callable<Integer> {
                 .toCompletableFuture()
                 .join();
         long end = page.committed();
+        long start = page.start();
         boolean lacksErased = page.erased();
         while (page.next().offset() < end) {
             CompletableFuture<FeedPage> next = feed.read(page.next(), last, limitAfter(page), readLevel.level())
@@ -185,6 +186,12 @@ final class ReadEntries implements Callable<Integer> {
         }
         page.entries().forEach(entry -> write(entry, out));
         noteErased(lacksErased, out);
+        out.flush();
+        if (start > 0
+                && first.offset() < 0
+                && (since != null || out.writtenMark().isEmpty())) {
+            shell.note("The entries before offset " + start + " are trimmed; --backup reads an archive");
+        }
     }
 
     /** Keeps pages of long messages small. */

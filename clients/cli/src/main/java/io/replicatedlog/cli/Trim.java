@@ -75,7 +75,8 @@ final class Trim implements Callable<Integer> {
                 calls.change("POST", "/api/v1/trim", JsonLine.of(json -> json.write("before", before)), any -> true));
         shell.ending().reached("the log starts at offset " + start + ", but a secondary may still have older entries");
         awaitSecondaries(calls, start);
-        shell.print("Deleted " + Words.count(count, "entry", "entries") + ". The log starts at offset " + start);
+        String why = count == 0 && archive != null ? ": no entry is both archived and older than " + keep : "";
+        shell.print("Deleted " + Words.count(count, "entry", "entries") + why + ". The log starts at offset " + start);
         return 0;
     }
 

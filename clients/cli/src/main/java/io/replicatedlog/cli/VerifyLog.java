@@ -141,6 +141,7 @@ final class VerifyLog implements Callable<Integer> {
             case MATCHES -> 0;
             case UNKNOWN -> fail(UNKNOWN, "Cannot tell whether the log is what was sealed");
             case OVERDUE -> fail(DIFFERS, "Entries were not sealed within " + sealedWithin);
+            case TRIMMED_EARLY -> fail(DIFFERS, "Entries were trimmed that are younger than " + keep);
             case DIFFERS -> fail(DIFFERS, "The log is not what was sealed");
         };
     }

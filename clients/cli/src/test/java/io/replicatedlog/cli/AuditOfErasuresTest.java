@@ -136,7 +136,7 @@ class AuditOfErasuresTest {
         box.succeed(SEAL);
         log.start = 11;
 
-        assertThat(verify(0)).contains("erasure 10 of entry 9", "by dpo; no copy has its reason");
+        assertThat(verify(0)).contains("erasure 10 of entry 9", "by dpo; no compared copy has its reason");
     }
 
     @Test

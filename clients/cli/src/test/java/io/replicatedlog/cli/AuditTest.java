@@ -500,7 +500,7 @@ class AuditTest {
                         "NODE: entries 5 to 8 were trimmed; not checked\nNODE: 0 entries are unsealed\nNODE: 11 entries match\n");
 
         Result early = run(VERIFY + " --keep 26h");
-        assertFailure(early, 1, DIFFERS);
+        assertFailure(early, 1, "Entries were trimmed that are younger than 26h");
         assertThat(early.out()).contains("NODE: entry 6 was trimmed too early");
     }
 

@@ -299,6 +299,31 @@ class ProgramTest {
     }
 
     @Test
+    void shouldSayThatATrimMayHaveTakenWhatWasAskedFor() {
+        String note = "The entries before offset 5 are trimmed; --backup reads an archive\n";
+        String none = "{'entries':[],'next':%d,'start':5,'committed':6}";
+        String one =
+                "{'entries':[{'offset':5,'epoch':1,'timestamp':5,'message':'m'}],'next':6,'start':5,'committed':6}";
+        node.on("/streams/gone", 200, none.formatted(6))
+                .on("/streams/kept", 200, none.formatted(5))
+                .on("/streams/kept", 200, one);
+
+        assertThat(run("read", "gone")).isEqualTo(new Result(0, "", note));
+        assertThat(run("read", "gone", "--from", "5")).isEqualTo(new Result(0, "", ""));
+        assertThat(run("read", "kept", "--since", "1970-01-01T00:00:00Z")).isEqualTo(new Result(0, "m\n", note));
+        assertThat(run("read", "kept")).isEqualTo(new Result(0, "m\n", ""));
+    }
+
+    @Test
+    void shouldSuggestHttpsIfANodeClosesTheConnection() {
+        node.beforeAnswer = path -> {
+            throw new IllegalStateException("closes the connection, as a port with TLS does");
+        };
+
+        assertFailure(run("status"), "a node with TLS needs https://");
+    }
+
+    @Test
     void shouldWaitUntilALearnerIsAMember() {
         node.on("/cluster/nodes", 409, "{}")
                 .on("/cluster/nodes", 200, "{'url':'http://c','state':'learner','done':true}")

@@ -23,6 +23,8 @@ public final class Comparison {
         UNKNOWN,
         /** Entries have waited too long for a seal. */
         OVERDUE,
+        /** Entries were trimmed that had to be kept. */
+        TRIMMED_EARLY,
         DIFFERS;
 
         public Verdict and(Verdict other) {
@@ -135,7 +137,8 @@ public final class Comparison {
             for (long offset = Math.max(from, sealed.offset()); offset < Math.min(until, sealed.end()); offset++) {
                 long timestamp = Leaf.parse(tree.leaf(sealed.indexOf(offset))).timestamp();
                 if (timestamp >= keptSinceMs) {
-                    differs("entry " + offset + " was trimmed too early: it is from "
+                    verdict = verdict.and(Verdict.TRIMMED_EARLY);
+                    report.accept("entry " + offset + " was trimmed too early: it is from "
                             + Instant.ofEpochMilli(timestamp));
                     return;
                 }

@@ -53,7 +53,8 @@ public final class SealedErasures {
     /** Lists the erasures that no copy has shown as they were sealed, such as trimmed ones. */
     public void listRest(Consumer<String> report) {
         unlisted.values()
-                .forEach(leaf -> report.accept(describe(Leaf.parse(tree.leaf(leaf))) + "; no copy has its reason"));
+                .forEach(leaf ->
+                        report.accept(describe(Leaf.parse(tree.leaf(leaf))) + "; no compared copy has its reason"));
         unlisted.clear();
     }
 
