@@ -1,6 +1,7 @@
 package io.replicatedlog.api.append;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.append.Submission.Item;
@@ -59,6 +60,9 @@ public class Appends {
     @Inject
     private Shutdown shutdown;
 
+    @Inject
+    private ReplicationBean replication;
+
     private HeldAppends held;
 
     @PostConstruct
@@ -87,6 +91,7 @@ public class Appends {
         long maxBytes = Runtime.getRuntime().maxMemory() / 8;
         held = new HeldAppends(
                 self, config.bounds().maxForwarded(), maxBytes, threads.answers(), Clock.SYSTEM, shutdown);
+        replication.whenPrimaryChanges(held::primaryChanged);
     }
 
     /** Reads a request's body, and decodes it. */

@@ -42,8 +42,14 @@ final class HeldAppends {
     private final Shutdown shutdown;
     private final AtomicLong freeBytes;
 
-    /** In the order of their failures. A look is scheduled while the list is not empty. */
+    /** The number of changes of the primary. */
+    private final AtomicLong changes = new AtomicLong();
+
+    /** In the order of their failures. */
     private final List<Held> held = new ArrayList<>();
+
+    /** Set while a look is scheduled: always if the list is not empty. */
+    private boolean isLooking;
 
     /** This node, as an append sees it. */
     interface Node {
@@ -96,25 +102,38 @@ final class HeldAppends {
         if (held.size() >= maxAppends && !append.submission.isPatient()) {
             return false;
         }
-        if (held.isEmpty()) {
+        if (!isLooking) {
+            isLooking = true;
             scheduler.after(LOOK_MS, this::look);
         }
         return held.add(append);
     }
 
+    /** Ends the pauses that an earlier primary has caused. Does not wait. */
+    void primaryChanged() {
+        changes.incrementAndGet();
+        scheduler.after(0, this::release);
+    }
+
     private void look() {
-        boolean knowsPrimary = node.knowsPrimary();
-        boolean expectsPrimary = node.expectsPrimary();
-        long nowMs = clock.nowMs();
-        List<Held> due = new ArrayList<>();
+        release();
         synchronized (this) {
-            held.removeIf(append ->
-                    (knowsPrimary && nowMs >= append.dueMs || append.isOver(expectsPrimary)) && due.add(append));
-            if (!held.isEmpty()) {
+            isLooking = !held.isEmpty();
+            if (isLooking) {
                 scheduler.after(LOOK_MS, this::look);
             }
         }
-        due.forEach(append -> append.pause.complete(null));
+    }
+
+    private void release() {
+        boolean knowsPrimary = node.knowsPrimary();
+        boolean expectsPrimary = node.expectsPrimary();
+        List<Held> due = new ArrayList<>();
+        synchronized (this) {
+            held.removeIf(
+                    append -> (knowsPrimary && append.isDue() || append.isOver(expectsPrimary)) && due.add(append));
+        }
+        due.forEach(Held::resume);
     }
 
     /** One request. */
@@ -128,6 +147,9 @@ final class HeldAppends {
         private long dueMs;
         private CompletableFuture<Void> pause;
 
+        /** The value of {@link #changes} at the last attempt. */
+        private long knownChanges = changes.get();
+
         /** Set once an attempt may have stored messages. */
         private boolean isInDoubt;
 
@@ -136,6 +158,17 @@ final class HeldAppends {
             this.submission = submission;
             this.since = since;
             this.deadlineMs = clock.nowMs() + submission.timeoutMs();
+        }
+
+        boolean isDue() {
+            return clock.nowMs() >= dueMs || knownChanges != changes.get();
+        }
+
+        void resume() {
+            long now = changes.get();
+            pauseMs = now == knownChanges ? pauseMs : 0;
+            knownChanges = now;
+            pause.complete(null);
         }
 
         boolean isOver(boolean expectsPrimary) {

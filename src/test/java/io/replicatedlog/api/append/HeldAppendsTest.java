@@ -50,6 +50,22 @@ class HeldAppendsTest implements HeldAppends.Node {
     }
 
     @Test
+    void shouldStartItsPausesAnewWhenThePrimaryChanges() {
+        knowsPrimary = true;
+        CompletableFuture<AppendResult> result = submit(PLAIN);
+        time.advance(1_000);
+        int before = attempts.size();
+        assertThat(before).as("the attempts of a second, with growing pauses").isLessThan(15);
+
+        held.primaryChanged();
+        time.advance(0);
+        assertThat(attempts).as("an attempt at once").hasSize(before + 1);
+        elect();
+
+        assertThat(result).isCompletedWithValue(STORED);
+    }
+
+    @Test
     void shouldRefuseAtTheEndOfItsPatienceOrOfTheClientsTimeOut() {
         CompletableFuture<AppendResult> patient = submit(PLAIN);
         CompletableFuture<AppendResult> hurried = submit("{'message':'a','timeoutMs':300}");
@@ -139,6 +155,9 @@ class HeldAppendsTest implements HeldAppends.Node {
             while (!result.isDone()) {
                 knowsPrimary = random.nextBoolean();
                 expectsPrimary = knowsPrimary || random.nextInt(20) > 0;
+                if (random.nextInt(4) == 0) {
+                    held.primaryChanged();
+                }
                 time.advance(random.nextInt(200));
             }
 
