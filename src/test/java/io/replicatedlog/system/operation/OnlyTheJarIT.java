@@ -165,6 +165,22 @@ class OnlyTheJarIT {
     }
 
     @Test
+    void shouldRunTheFirstExampleOfTheSettings() throws Exception {
+        install();
+        String example = Files.readAllLines(Path.of("docs/configuration.md")).stream()
+                .filter(line -> line.startsWith("    "))
+                .findFirst()
+                .orElseThrow()
+                .replace("HTTP_PORT=9000", "HTTP_PORT=" + PORT);
+        environment.put("REPLICATEDLOG_URL", "http://127.0.0.1:" + PORT);
+
+        awaitStart(0, start(0, Map.of("REPLICATEDLOG_DATA_DIRECTORY", "data"), "sh", "-c", "exec env" + example));
+
+        cook(new Recipe("echo kept | replicated-log append; replicated-log read", "kept"));
+        assertThat(output(0)).contains("retentionMs=OptionalLong[604800000]");
+    }
+
+    @Test
     void shouldExitWithTheReasonIfItsPortIsTaken() throws Exception {
         install();
         try (ServerSocket taken = new ServerSocket(PORT, 1, InetAddress.getLoopbackAddress())) {

@@ -209,12 +209,15 @@ class AnyLanguageIT {
     }
 
     @Test
-    void shouldNeverOverdrawAnAccountThroughAFailOver() {
+    void shouldNeverOverdrawAnAccountThroughAFailOver() throws IOException {
         assumeTrue(Command.succeeds("python3", "--version"), "needs python3");
         append("account-1", "{\"cents\":1000}");
         String loop = "for i in 1 2 3 4 5 6 7 8; do python3 -B examples/python/withdraw.py account-1 70 || exit; done";
-        for (int i = 0; i < 3; i++) {
-            running.add(as("teller", new Program("sh", "-c", loop), "log-reader:account-*", "log-writer:account-*")
+        String token = cluster.tokens.named("teller", "log-reader:account-*", "log-writer:account-*");
+        Path file = Files.writeString(folder.resolve("teller.token"), "\uFEFF" + token + "\r\n");
+        for (int i = 0; i < 3; i++) { // the file wins over the variable, whose token has no role
+            running.add(as("nobody", new Program("sh", "-c", loop))
+                    .with("REPLICATEDLOG_TOKEN_FILE", file.toString())
                     .start());
         }
         soon().until(() -> running.stream().anyMatch(teller -> teller.printed().contains("withdrawn")));

@@ -632,7 +632,7 @@ class AuditTest {
         log.beforePage = from -> log.id = from < 10 ? log.id : "second";
 
         assertFailure(run(SEAL), 1, "Another log");
-        assertFailure(run(SEAL), 1, "it has another id, second");
+        assertFailure(run(SEAL), 1, "it has another id, second. The evidence is of log ");
         assertThat(succeed(VERIFY)).endsWith("NODE: 10 entries match\n");
         assertThat(succeed(SEAL + " --accept-replaced 10")).isEqualTo("sealed 10 new entries; 20 in all\n");
         assertThat(succeed(SEAL)).startsWith("sealed 0 ");
