@@ -159,6 +159,7 @@ class FileAndPortSettingsTest {
                     .filter(OF_THIS_KIND.asMatchPredicate())
                     .forEach(names::add);
         }
+        names.remove("REPLICATEDLOG_TOKEN_FILE"); // a variable of the commands, which no node reads
 
         assertThat(names)
                 .contains("HTTP_PORT", "REPLICATEDLOG_DATA_DIRECTORY")
