@@ -23,7 +23,7 @@ import java.util.function.Function;
 @ApplicationScoped
 public class RequestBodies {
 
-    /** Half of the server's initial threads. */
+    /** The reads that may block a thread of the server at a time. */
     private static final int AT_ONCE = Runtime.getRuntime().availableProcessors();
 
     /** Parsing uses the CPU only, so one parser per processor. */
