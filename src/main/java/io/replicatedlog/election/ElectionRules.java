@@ -765,13 +765,19 @@ final class ElectionRules {
                 : OptionalLong.empty();
     }
 
-    /** Returns whether a node without a primary has reason to think that there will be one in a moment. */
-    synchronized boolean expectsPrimary() {
+    /**
+     * Returns whether a node without a primary has reason to think that there will be one in a moment.
+     *
+     * <p>An epoch ends a moment before {@link #steppedDown} is called. In between, only the last tick shows that this node has led.
+     *
+     * @param isPrimary whether this node has an epoch, although it lacks a quorum
+     */
+    synchronized boolean expectsPrimary(boolean isPrimary) {
         long nowMs = clock.nowMs();
+        boolean isSteppingDown = !isPrimary && ledMs > lastPrimaryMs.orElse(LONG_AGO);
+        boolean isRecent = nowMs - lastPrimaryMs.orElse(processStartMs) < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
         return nowMs - votedMs < 2 * timeoutMs
-                || settings.isAutomatic()
-                        && !lacksMajority
-                        && nowMs - lastPrimaryMs.orElse(processStartMs) < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
+                || settings.isAutomatic() && !lacksMajority && (isSteppingDown || isRecent);
     }
 
     /** Another node has answered that it has a primary, or is the primary. */

@@ -649,7 +649,8 @@ public final class Leadership implements Replica.Listener {
 
     /** Returns whether an append that has found no primary may find one in a moment. */
     public boolean expectsPrimary() {
-        return hasPrimary() || rules.expectsPrimary();
+        return hasPrimary()
+                || rules.expectsPrimary(parts.primaryLog().currentEpoch().isPresent());
     }
 
     /** @see ElectionRules#mayBeDeposed */

@@ -106,6 +106,27 @@ class FailOverTimeTest {
         });
     }
 
+    /** Real threads can ask between the end of the epoch and its report to the rules. */
+    @Test
+    void shouldExpectASuccessorFromTheMomentInWhichALongEpochEnds() {
+        forEachSeed(nodes -> {
+            nodes.run.time.runFor(11 * TIMEOUT_MS);
+
+            nodes.primary.process().primaryLog().stepDownBelow(Long.MAX_VALUE, "fenced");
+
+            assertThat(nodes.primary.process().leadership().expectsPrimary()).isTrue();
+        });
+    }
+
+    @Test
+    void shouldExpectNoSuccessorAsAPrimaryWithoutAQuorum() {
+        forEachSeed(nodes -> {
+            nodes.cluster.nodes.stream().filter(node -> node != nodes.primary).forEach(Node::kill);
+            nodes.run.time.runFor(30 * TIMEOUT_MS);
+            assertThat(nodes.primary.process().leadership().expectsPrimary()).isFalse();
+        });
+    }
+
     private static void forEachSeed(Consumer<Nodes> scenario) {
         for (int seed = 0; seed < SEEDS; seed++) {
             int drawn = seed;
