@@ -195,6 +195,26 @@ class AnyLanguageIT {
                 .isEqualTo("second");
     }
 
+    /** The message is larger than the buffer of a pipe. */
+    @Test
+    void shouldGiveAProgramTheWholeMessageAndLeaveNoFileIfTheCommandIsKilled() throws IOException {
+        append("orphaned", "x".repeat(200_000));
+        Path temporary = Files.createDirectory(folder.resolve("tmp"));
+        String job = script("until [ -z \"$(ls tmp)\" ]; do sleep 0.1; done; kill -9 $PPID; wc -c >count\n");
+
+        consume("orphaned", job, temporary).output(137);
+
+        soon().untilAsserted(() -> assertThat(folder.resolve("count")).hasContent("200000"));
+        assertThat(temporary).isEmptyDirectory();
+        assertThat(consume("orphaned", job, folder.resolve("absent")).output(2)).contains("absent is not writable");
+    }
+
+    private Program consume(String name, String job, Path temporary) {
+        return as("operator", Program.jar("consume", name, name, "--", job), "log-admin")
+                .with("JAVA_TOOL_OPTIONS", "-Djava.io.tmpdir=" + temporary)
+                .in(folder);
+    }
+
     /** Ctrl-C and systemd signal the program and the command. Here the program has ended before the command learns of its signal. */
     @Test
     void shouldCountNoAttemptIfASignalEndsTheProgramToo() throws IOException {

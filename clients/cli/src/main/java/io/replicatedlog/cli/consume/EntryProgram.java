@@ -6,7 +6,6 @@ import io.replicatedlog.client.consumer.Delivery;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -35,15 +32,25 @@ public final class EntryProgram implements Receiver {
     private final Map<String, String> environment;
     private final Duration limit;
 
-    /** A program may never read its input. */
-    private final ExecutorService writers = Executors.newCachedThreadPool();
-
-    /** @throws IllegalArgumentException if there is no such program */
+    /** @throws IllegalArgumentException if there is no such program, or no place for its input */
     public EntryProgram(List<String> command, Map<String, String> environment, Duration limit) {
         this.command = new ArrayList<>(command);
         this.command.set(0, find(command.get(0), environment.getOrDefault("PATH", "/usr/bin:/bin")));
         this.environment = environment;
         this.limit = limit;
+        try {
+            Files.delete(newInput());
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "The program's input needs a temporary file, and " + System.getProperty("java.io.tmpdir")
+                            + " is not writable; name another directory with java -Djava.io.tmpdir=DIRECTORY",
+                    e);
+        }
+    }
+
+    /** Only this user can read the file. */
+    private static Path newInput() throws IOException {
+        return Files.createTempFile("replicated-log-input", null);
     }
 
     private static String find(String program, String path) {
@@ -93,9 +100,21 @@ public final class EntryProgram implements Receiver {
         variables.put("REPLICATEDLOG_TIMESTAMP", Long.toString(entry.timestamp()));
         variables.put("REPLICATEDLOG_BY", PercentEncoding.forEnvironment(entry.by()));
         variables.put("REPLICATEDLOG_LOG_ID", entry.logId());
-        Process process = builder.start();
+
+        // Not a pipe: after a kill of this command, the program would take a part of the message for all of it.
+        File input = newInput().toFile();
         try {
-            writers.execute(() -> write(entry.message(), process));
+            Files.write(input.toPath(), entry.message().getBytes(UTF_8));
+            Process process = builder.redirectInput(input).start();
+            input.delete(); // so that a kill leaves no file; Windows allows this only after the program's end
+            await(process);
+        } finally {
+            input.delete();
+        }
+    }
+
+    private void await(Process process) throws Unhandled, InterruptedException {
+        try {
             if (!process.waitFor(limit.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new Unhandled("the program was killed after " + limit.toSeconds() + " s (--handler-timeout)");
             }
@@ -108,27 +127,14 @@ public final class EntryProgram implements Receiver {
         } finally {
             if (process.isAlive()) {
                 List<ProcessHandle> children = process.descendants().toList();
-                process.toHandle().destroyForcibly(); // Process would close the input, and so wait for the writer
+                process.destroyForcibly();
                 children.forEach(ProcessHandle::destroyForcibly);
             }
-        }
-    }
-
-    private static void write(String message, Process process) {
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(message.getBytes(UTF_8));
-        } catch (IOException e) {
-            // The program has closed its input; its status decides.
         }
     }
 
     @Override
     public void stopWaiting() {
         stopping.countDown();
-    }
-
-    @Override
-    public void close() {
-        writers.shutdown();
     }
 }
