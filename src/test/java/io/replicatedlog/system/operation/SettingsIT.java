@@ -8,10 +8,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -220,14 +217,8 @@ class SettingsIT {
     }
 
     private static long bytes(LibertyNode node) {
-        try {
-            long bytes = 0;
-            for (var segment : node.segments()) {
-                bytes += Files.size(segment);
-            }
-            return bytes;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e); // a file that is being deleted
-        }
+        return node.segments().stream()
+                .mapToLong(segment -> segment.toFile().length()) // 0 for a file that the node has deleted since
+                .sum();
     }
 }
