@@ -252,7 +252,9 @@ public final class ReplicatedLogNode {
         replica = newReplica(stores.received(log), identity);
 
         pending = new PendingAppends(
-                new Acknowledgements(List.of()), runtime.threads().answers());
+                new Acknowledgements(List.of()),
+                storage.committed(),
+                runtime.threads().answers());
         primaryLog = newPrimaryLog();
 
         heartbeats = new Heartbeats(
@@ -385,7 +387,6 @@ public final class ReplicatedLogNode {
                 storage.identity(),
                 pending,
                 new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
-                storage.committed(),
                 streams,
                 new PrimaryLog.Settings(
                         config.url(),

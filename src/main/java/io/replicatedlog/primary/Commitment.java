@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * <p>The committed offset never splits an append, because a later primary truncates an incomplete one: all its entries
  * stay, or none.
  *
- * <p>Not thread-safe: guarded by the monitor of the {@link PrimaryLog} that owns it. The offset itself never falls.
+ * <p>Not thread-safe: guarded by the monitor of the {@link PrimaryLog}, under which all acknowledgements arrive. The
+ * offset itself never falls.
  */
 final class Commitment {
 

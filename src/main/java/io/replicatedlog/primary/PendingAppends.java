@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.reading.CommittedOffset;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.concurrent.Executor;
 /**
  * The appends that wait until enough nodes hold their entry. The entry at {@code o} meets {@code w} when {@code w}
  * nodes hold everything below {@code o + 1}, as {@link Acknowledgements} counts them.
+ *
+ * <p>An acknowledgement first commits, and then answers. So a client that has the answer of a majority finds its entry
+ * among the committed ones of this node.
  *
  * <p>Thread-safe: guarded by its own monitor, under which the acknowledgements change. Each waiter is completed exactly
  * once, by the thread that removes it under the monitor, and never while the monitor is held: the executor completes
@@ -59,6 +63,7 @@ public final class PendingAppends {
     }
 
     private final Acknowledgements held;
+    private final Commitment commitment;
     private final Executor completions;
 
     /**
@@ -74,10 +79,12 @@ public final class PendingAppends {
 
     /**
      * @param held changed by this object alone
+     * @param committed raised during an epoch
      * @param completions completes the futures
      */
-    public PendingAppends(Acknowledgements held, Executor completions) {
+    public PendingAppends(Acknowledgements held, CommittedOffset committed, Executor completions) {
         this.held = held;
+        this.commitment = new Commitment(held, committed);
         this.completions = completions;
         prepare();
     }
@@ -99,7 +106,7 @@ public final class PendingAppends {
             deadlines.values().stream().filter(waiter -> waiter.isForMajority).forEach(this::awaitPresentMajority);
             takeMet(true, met, outcomes);
         }
-        complete(met, outcomes);
+        commitAndComplete(met, outcomes);
     }
 
     private void awaitPresentMajority(Waiter waiter) {
@@ -117,6 +124,11 @@ public final class PendingAppends {
     /** The acknowledged offset of each node. */
     public Acknowledgements held() {
         return held;
+    }
+
+    /** The commit rule, which this object applies at each acknowledgement. */
+    Commitment commitment() {
+        return commitment;
     }
 
     /**
@@ -148,7 +160,7 @@ public final class PendingAppends {
             before = held.forced(end);
             takeMet(end > before, met, outcomes);
         }
-        complete(met, outcomes);
+        commitAndComplete(met, outcomes);
         return before;
     }
 
@@ -169,7 +181,7 @@ public final class PendingAppends {
             before = held.acknowledged(secondary, end, counts);
             takeMet(counts && (end > before || !countedBefore), met, outcomes);
         }
-        complete(met, outcomes);
+        commitAndComplete(met, outcomes);
         return before;
     }
 
@@ -270,6 +282,11 @@ public final class PendingAppends {
                 outcomes.add(new Outcome(waiter.offset, w, held.count(waiter.offset), true));
             }
         }
+    }
+
+    private void commitAndComplete(List<Waiter> met, List<Outcome> outcomes) {
+        commitment.advance(); // no effect until the epoch is established
+        complete(met, outcomes);
     }
 
     private void complete(List<Waiter> waiters, List<Outcome> outcomes) {

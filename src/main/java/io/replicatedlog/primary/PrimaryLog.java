@@ -22,7 +22,6 @@ import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.NotConfirmedException;
 import io.replicatedlog.protocol.ReadIndex;
-import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.RequestRefusedException;
@@ -120,7 +119,6 @@ public final class PrimaryLog {
      * @param identity stores each epoch before it is used
      * @param pending receives acknowledgements from this object alone
      * @param reads used by this object alone
-     * @param committed raised by this object alone during an epoch
      * @param streams of committed entries
      * @param clock measures the age of idempotency keys
      * @param background reads idempotency keys from the log, which may take seconds
@@ -130,7 +128,6 @@ public final class PrimaryLog {
             IdentityStore identity,
             PendingAppends pending,
             PendingReads reads,
-            CommittedOffset committed,
             NamedStreams streams,
             Settings settings,
             Clock clock,
@@ -139,7 +136,7 @@ public final class PrimaryLog {
         this.identity = identity;
         this.pending = pending;
         this.reads = reads;
-        this.commitment = new Commitment(pending.held(), committed);
+        this.commitment = pending.commitment();
         this.settings = settings;
         this.tails = new StreamTails(streams, settings.maxStreams());
         this.clock = clock;
@@ -237,7 +234,7 @@ public final class PrimaryLog {
         }
         commitment.appended(first, last + 1);
         current.traced().add(last, append.trace());
-        countDurable();
+        pending.forced(log.durable());
 
         // Register the waiter. The methods force() and acknowledge() complete it once w nodes hold the last entry.
         return new AcceptedAppend(epoch, timestamp, pending.await(last, w, deadlineMs));
@@ -314,15 +311,9 @@ public final class PrimaryLog {
         log.force();
         synchronized (this) {
             if (current != null) {
-                countDurable();
+                pending.forced(log.durable());
             }
         }
-    }
-
-    /** Counts this node among those that hold its durable entries. Called under the monitor. */
-    private void countDurable() {
-        pending.forced(log.durable());
-        commitment.advance(); // no effect until the epoch is established
     }
 
     /**
@@ -425,7 +416,6 @@ public final class PrimaryLog {
         rounds.answered(secondary, round, answer);
         current.acknowledged(secondary, answer);
         long before = pending.acknowledge(secondary, answer.end(), answer.isComplete());
-        commitment.advance();
         reads.advance(rounds);
         return before;
     }
@@ -606,7 +596,6 @@ public final class PrimaryLog {
                 epoch.change(next);
                 rounds.change(epoch.others());
                 pending.change(epoch.others(), List.copyOf(next.learners().keySet()));
-                commitment.advance();
             }
             return next;
         } finally {

@@ -113,14 +113,13 @@ final class SampleNode {
 
     SampleNode(Configured configured) {
         time.setWallClock(-1_000_000_000); // keeps epochs small
-        PendingAppends pending = new PendingAppends(new Acknowledgements(List.of()), Runnable::run);
+        PendingAppends pending = new PendingAppends(new Acknowledgements(List.of()), committed, Runnable::run);
         Member self = configured.isMember() ? member(1) : member(9);
         primaryLog = new PrimaryLog(
                 log,
                 identity,
                 pending,
                 new PendingReads(100, Runnable::run),
-                committed,
                 SampleStreams.of(log, committed),
                 new PrimaryLog.Settings(
                         self.url(), 100, new IdempotencyWindow.Limits(100, 100_000), SampleStreams.MOST, 1),

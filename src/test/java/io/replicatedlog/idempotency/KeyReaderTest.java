@@ -49,9 +49,8 @@ class KeyReaderTest {
     private final PrimaryLog primary = new PrimaryLog(
             interrupted(),
             IdentityStore.inMemory(NODE),
-            SampleNodes.pending(3),
+            SampleNodes.pending(3, committed),
             new PendingReads(1, Runnable::run),
-            committed,
             SampleStreams.of(new InMemoryLog(1), committed),
             new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(100_000, 1_000), SampleStreams.MOST, 1),
             new ManualTime(),

@@ -46,9 +46,8 @@ public class IdempotencyLinearizabilityTest {
     private final PrimaryLog primary = new PrimaryLog(
             log,
             IdentityStore.inMemory(new UUID(8, 1)),
-            new PendingAppends(new Acknowledgements(List.of()), Runnable::run),
+            SampleNodes.pending(1),
             new PendingReads(0, Runnable::run),
-            new CommittedOffset(0),
             SampleStreams.of(log, new CommittedOffset(0)),
             new PrimaryLog.Settings(URL, 10, new IdempotencyWindow.Limits(3, 1_000), SampleStreams.MOST, 1),
             new ManualTime(),

@@ -5,6 +5,7 @@ import static io.replicatedlog.primary.SampleNodes.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import io.replicatedlog.reading.CommittedOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,7 @@ class PendingAppendsTest {
 
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final PendingAppends pending = new PendingAppends(new Acknowledgements(secondaries(2)), Runnable::run);
+    private final PendingAppends pending = SampleNodes.pending(3);
 
     @Test
     void shouldAnswerAtOnceIfEnoughNodesHoldTheEntry() {
@@ -126,9 +127,10 @@ class PendingAppendsTest {
     /** The executor may be closed during shutdown. */
     @Test
     void shouldFailWaitingAppendsWithoutTheExecutor() {
-        PendingAppends stopping = new PendingAppends(new Acknowledgements(secondaries(1)), completions -> {
-            throw new AssertionError("not by the executor");
-        });
+        PendingAppends stopping =
+                new PendingAppends(new Acknowledgements(secondaries(1)), new CommittedOffset(0), completions -> {
+                    throw new AssertionError("not by the executor");
+                });
         CompletableFuture<Outcome> waiter =
                 stopping.await(0, new WriteQuorum(2), NEVER).toCompletableFuture();
 
@@ -141,7 +143,7 @@ class PendingAppendsTest {
     void shouldCompleteAppendsOnTheExecutorWithoutHoldingTheMonitor() {
         Deque<Runnable> submitted = new ArrayDeque<>();
         PendingAppends[] self = new PendingAppends[1];
-        self[0] = new PendingAppends(new Acknowledgements(secondaries(1)), completions -> {
+        self[0] = new PendingAppends(new Acknowledgements(secondaries(1)), new CommittedOffset(0), completions -> {
             assertThat(Thread.holdsLock(self[0])).isFalse();
             submitted.add(completions);
         });
@@ -164,9 +166,10 @@ class PendingAppendsTest {
     /** Tasks on the executor are expensive, and most acknowledgements complete no waiter. */
     @Test
     void shouldNotCallTheExecutorIfNoAppendWaits() {
-        PendingAppends idle = new PendingAppends(new Acknowledgements(secondaries(1)), completions -> {
-            throw new AssertionError("no append waits");
-        });
+        PendingAppends idle =
+                new PendingAppends(new Acknowledgements(secondaries(1)), new CommittedOffset(0), completions -> {
+                    throw new AssertionError("no append waits");
+                });
 
         idle.forced(5);
         idle.acknowledge(secondary(1), 5, true);

@@ -68,6 +68,29 @@ class PrimaryLogTest {
     }
 
     @Test
+    void shouldCommitAnAppendBeforeItAnswersForAMajority() {
+        CompletableFuture<Long> committedAtTheAnswer = node.append("a", 2).thenApply(answer -> primary.committed());
+
+        node.acknowledge(1, FIRST, 1);
+
+        assertThat(committedAtTheAnswer).isCompletedWithValue(1L);
+    }
+
+    @Test
+    void shouldCommitAnAppendBeforeItAnswersIfTheOwnDiskIsTheLast() throws Exception {
+        SamplePrimary slow = new SamplePrimary(new SegmentedLog(new SimulatedDisk(), new SegmentedLog.Limits(1_000, 0)))
+                .establish(FIRST);
+        CompletableFuture<Long> committedAtTheAnswer =
+                slow.append("a", 2).thenApply(answer -> slow.primary.committed());
+        slow.acknowledge(1, FIRST, 1);
+        assertThat(committedAtTheAnswer).isNotDone();
+
+        slow.primary.force();
+
+        assertThat(committedAtTheAnswer).isCompletedWithValue(1L);
+    }
+
+    @Test
     void shouldRefuseAnAppendIfTooManyWait() {
         for (int i = 0; i < MAX_WAITING; i++) {
             node.append("waits", 2);

@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.reading.CommittedOffset;
 import java.net.URI;
 import java.util.List;
 import java.util.UUID;
@@ -40,6 +41,10 @@ public final class SampleNodes {
 
     /** @param nodes the primary included */
     public static PendingAppends pending(int nodes) {
-        return new PendingAppends(new Acknowledgements(secondaries(nodes - 1)), Runnable::run);
+        return pending(nodes, new CommittedOffset(0));
+    }
+
+    public static PendingAppends pending(int nodes, CommittedOffset committed) {
+        return new PendingAppends(new Acknowledgements(secondaries(nodes - 1)), committed, Runnable::run);
     }
 }

@@ -42,7 +42,7 @@ public final class SamplePrimary {
     static final IdempotencyWindow.Limits REMEMBERED = new IdempotencyWindow.Limits(4, 1_000);
 
     public final ManualTime time = new ManualTime();
-    final PendingAppends pending = SampleNodes.pending(3);
+    final PendingAppends pending;
 
     /** Runs the callbacks of linearizable reads. */
     final ManualExecutor answers = new ManualExecutor();
@@ -74,12 +74,12 @@ public final class SamplePrimary {
         this.log = log;
         this.identity = identity;
         this.committed = new CommittedOffset(identity.load().committed());
+        this.pending = SampleNodes.pending(3, committed);
         this.primary = new PrimaryLog(
                 log,
                 identity,
                 pending,
                 new PendingReads(MAX_READS, answers),
-                committed,
                 SampleStreams.of(log, committed),
                 new PrimaryLog.Settings(URL, maxWaiting, keys, SampleStreams.MOST, recordVersion),
                 time,
