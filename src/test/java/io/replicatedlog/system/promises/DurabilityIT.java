@@ -59,8 +59,11 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
         cluster.primary().launch().awaitReady();
 
         String waits = cluster.secondary(2).url();
-        await().atMost(Duration.ofSeconds(20)).until(() -> reason().contains(waits));
-        assertThat(reason()).contains("replicatedlog.recovery-answers=1");
+        // The first pre-vote of a new process may end before the running secondary has answered.
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(reason())
+                        .contains(waits, "replicatedlog.recovery-answers=1")
+                        .doesNotContain(cluster.secondary(1).url()));
         LogClient.Answer refused = primary.append("too early", 1);
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.json().getString("appended")).isEqualTo("no");
