@@ -53,8 +53,11 @@
     <excluded.groups>exhaustive</excluded.groups>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
     <simulation.seeds>10</simulation.seeds>
-    <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven. -->
-    <argLine>-XX:TieredStopAtLevel=1</argLine>
+    <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
+         Each mutant has its own copy of the classes, which would fill the default cache of compiled code. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC</argLine>
+    <!-- Benchmarks need the optimizing compiler. -->
+    <integration.options/>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
@@ -325,7 +328,7 @@
         <excluded.groups/>
         <integration.tests>**/*IT.java</integration.tests>
         <simulation.seeds>20</simulation.seeds>
-        <argLine/>
+        <integration.options>-XX:TieredStopAtLevel=1</integration.options>
       </properties>
     </profile>
     <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->

@@ -446,13 +446,14 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <workingDirectory>${project.parent.basedir}</workingDirectory>
-          <argLine>-Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
+          <argLine>${integration.options} -Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
           <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
           <skipTests>${skipTests}</skipTests>
           <includes>
             <include>${integration.tests}</include>
           </includes>
           <systemPropertyVariables>
+            <junit.jupiter.testclass.order.default>io.replicatedlog.system.fixture.SharedNodesLast</junit.jupiter.testclass.order.default>
             <maven-dependency-plugin.version>${maven-dependency-plugin.version}</maven-dependency-plugin.version>
           </systemPropertyVariables>
         </configuration>

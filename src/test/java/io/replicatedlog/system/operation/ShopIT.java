@@ -14,6 +14,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.Json;
@@ -366,6 +367,7 @@ class ShopIT {
     private static String sql(String statement) throws Exception {
         return Recipe.output(new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-Dh2.bindAddress=127.0.0.1",
                 "-cp",
                 "examples/shop/billing/target/h2.jar",
@@ -447,6 +449,8 @@ class ShopIT {
         bash.environment().put("BASE_PORT", Integer.toString(LOG_PORT));
         bash.environment().put("SHOP_PORT", Integer.toString(SHOP_PORT));
         bash.environment().put("CLUSTER_DIRECTORY", FILES.toString());
+        bash.environment().put("JVM_ARGS", LibertyNode.startsFast());
+        bash.environment().put("WLP_SKIP_BOOTSTRAP_AGENT", "1"); // see scripts/warm-caches
         bash.environment().put("CLIENT_AUTHENTICATION", "jwt");
         bash.environment().put("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER);
         bash.environment().put("MP_JWT_VERIFY_PUBLICKEY_LOCATION", KEY.toString());
