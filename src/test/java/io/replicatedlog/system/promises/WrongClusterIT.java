@@ -87,9 +87,8 @@ class WrongClusterIT {
 
     @Test
     void shouldCountOneNodeUnderTwoUrlsOnce() {
-        LibertyNode only =
-                LibertyCluster.node("wrong-cluster", "alias", Map.of("APP_MODE", "SECONDARY", "HTTP_HOST", "0.0.0.0"));
-        String again = only.url().replace("127.0.0.1", "127.0.0.2");
+        LibertyNode only = LibertyCluster.node("wrong-cluster", "alias", Map.of("APP_MODE", "SECONDARY"));
+        String again = only.url().replace("127.0.0.1", "localhost");
         LibertyNode primary = LibertyCluster.node(
                 "wrong-cluster",
                 "primary-of-alias",

@@ -149,7 +149,7 @@ class TlsIT {
         KeyStores.replace(stores.directory().resolve("impostor.p12"), stores.expired());
 
         await().atMost(Duration.ofSeconds(30)).until(probe, "not-ready"::equals);
-        assertThat(impostor.log()).contains("The TLS certificate expired at");
+        await().untilAsserted(() -> assertThat(impostor.log()).contains("The TLS certificate expired at"));
     }
 
     /** The certificate that a node presents on a new connection. */
