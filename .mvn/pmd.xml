@@ -30,8 +30,8 @@
 
   <!-- The files of release 0.2.0 are exempt, in any folder. Add no name. -->
   <exclude-pattern>(?x) .*/(
-    AcceptedAppend | AccessControlIT | AckRounds | AckRoundsTest | Acknowledgement | Acknowledgements | AcknowledgementsTest | Allocations |
-    ApiForTestsIT | Append | AppendAnswer | AppendBenchmark | AppendCondition | AppendConditionTest | AppendDeadlines | AppendDeadlinesTest
+    AccessControlIT | AckRounds | AckRoundsTest | Acknowledgement | Allocations |
+    ApiForTestsIT | Append | AppendBenchmark | AppendCondition | AppendConditionTest | AppendDeadlines | AppendDeadlinesTest
     | AppendForwarder | AppendForwarderTest | AppendInDoubtException | AppendMessages | AppendMeters | AppendOptions | AppendOptionsTest |
     AppendPermits | AppendRefusedException | AppendRequest | AppendRequestTest | AppendResource | AppendStreams | Appended | Appender |
     AppenderEndTest | AppenderFixture | AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendingClient | Appends |
@@ -41,8 +41,8 @@
     BlankRecords | BodyHeap | BodyReader | BodyReaderTest | Call | CallSize | CallSizeTest | CallTest | CallTimeout | Callbacks |
     CallbacksTest | CandidateLog | CandidateLogTest | CheckedFile | CheckedText | Checker | CheckerTest | Checksum | CleanBetweenTestsIT |
     ClientBenchmark | ClientIT | ClientThreads | Clock | ClosedConnections | ClosedConnectionsTest | Closing | Cluster | ClusterDocuments |
-    ClusterResource | ClusterScriptIT | ClusterScriptTest | ClusterSecret | ClusterSecretTest | ClusterState | Command | Commitment |
-    CommitmentTest | CommittedOffset | CommittedOffsetTest | Compaction | ComposeIT | ConfigurationException | ConfigurationIT |
+    ClusterResource | ClusterScriptIT | ClusterScriptTest | ClusterSecret | ClusterSecretTest | ClusterState | Command |
+    CommittedOffset | CommittedOffsetTest | Compaction | ComposeIT | ConfigurationException | ConfigurationIT |
     ConfigurationPageTest | ConfiguredNamesTest | ConsoleHeaders | ConsoleIT | ContentEncoding | CorruptRecordException | Damage |
     DamagedBackupException | DamagedFiles | DamagedRecordException | DamagedSegment | DataDirectory | Delivered | DeliveredEntries |
     DeliveredEntriesTest | DeliveredStreamEntries | DeliveredStreamEntriesTest | DirectoryDisk | DirectoryDiskTest | Disk | DiskFaults |

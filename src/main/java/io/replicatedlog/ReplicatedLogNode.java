@@ -15,8 +15,6 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.primary.AcceptedAppend;
-import io.replicatedlog.primary.Acknowledgements;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
@@ -252,9 +250,7 @@ public final class ReplicatedLogNode {
         replica = newReplica(stores.received(log), identity);
 
         pending = new PendingAppends(
-                new Acknowledgements(List.of()),
-                storage.committed(),
-                runtime.threads().answers());
+                List.of(), storage.committed(), runtime.threads().answers());
         primaryLog = newPrimaryLog();
 
         heartbeats = new Heartbeats(
@@ -515,7 +511,7 @@ public final class ReplicatedLogNode {
      * @return as {@link PrimaryLog#append}
      * @throws RequestRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
      */
-    public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
+    public Append.Accepted append(Append append, OptionalInt timeoutMs) {
         return intake.take(request -> request.append(append, timeoutMs));
     }
 

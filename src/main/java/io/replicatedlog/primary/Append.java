@@ -3,8 +3,10 @@ package io.replicatedlog.primary;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.primary.PendingAppends.Outcome;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletionStage;
 
 /**
  * A request to append messages at consecutive offsets, all of them or none.
@@ -38,6 +41,15 @@ public record Append(
         SpanContext trace,
         String writer,
         Entry.Kind kind) {
+
+    /**
+     * An append that the log has accepted, either now or with an earlier request under the same key.
+     *
+     * @param epoch of the primary that waits for the outcome
+     * @param timestamp of its entries, in milliseconds since 1970-01-01 UTC
+     * @param outcome of the wait for its write concern; {@link PendingAppends#leave} ends the wait early
+     */
+    public record Accepted(Epoch epoch, long timestamp, CompletionStage<Outcome> outcome) {}
 
     /** The limit of a client's key, in printable ASCII characters. */
     public static final int MAX_KEY_LENGTH = 200;

@@ -84,7 +84,7 @@ public record AppendIntake(
          * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
          * @throws RequestRefusedException also if an earlier append must be repeated first
          */
-        public AcceptedAppend append(Append append, OptionalInt timeoutMs) {
+        public Append.Accepted append(Append append, OptionalInt timeoutMs) {
             if (isStopped) {
                 throw new RequestRefusedException(
                         Reason.SKIPPED,
@@ -92,7 +92,7 @@ public record AppendIntake(
             }
             long deadlineMs = startMs + Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs);
             try {
-                AcceptedAppend accepted = primary.append(append, deadlineMs, epoch);
+                Append.Accepted accepted = primary.append(append, deadlineMs, epoch);
                 epoch = Optional.of(accepted.epoch());
                 return accepted;
             } catch (RuntimeException | Error e) { // an Error too: the client repeats an append that lacked heap

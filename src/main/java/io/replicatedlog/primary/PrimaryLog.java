@@ -71,11 +71,8 @@ public final class PrimaryLog {
      */
     private volatile PrimaryEpoch current;
 
-    /** The waiting appends, and the offset that each node has acknowledged in the present epoch. */
+    /** The waiting appends, the acknowledgements of the present epoch, and the committed offset. */
     private final PendingAppends pending;
-
-    /** The committed offset. It never falls, and never splits an append. Raised under the monitor. */
-    private final Commitment commitment;
 
     /** The idempotency keys of the last entries. A key is looked up and added under the monitor, so it is used once. */
     private final IdempotencyWindow window;
@@ -136,7 +133,6 @@ public final class PrimaryLog {
         this.identity = identity;
         this.pending = pending;
         this.reads = reads;
-        this.commitment = pending.commitment();
         this.settings = settings;
         this.tails = new StreamTails(streams, settings.maxStreams());
         this.clock = clock;
@@ -163,12 +159,12 @@ public final class PrimaryLog {
      * @throws io.replicatedlog.log.StorageException if the storage has failed; its message says whether entries may be
      *     stored
      */
-    public AcceptedAppend append(Append append, long deadlineMs) {
+    public Append.Accepted append(Append append, long deadlineMs) {
         return append(append, deadlineMs, Optional.empty());
     }
 
     /** @param only the epoch in which the append must be accepted; empty for any */
-    AcceptedAppend append(Append append, long deadlineMs, Optional<Epoch> only) {
+    Append.Accepted append(Append append, long deadlineMs, Optional<Epoch> only) {
         if (!append.key().isEmpty()) {
             keys.prepare(append.key());
         }
@@ -184,7 +180,7 @@ public final class PrimaryLog {
     }
 
     /** Asks the index of streams without the monitor, because the index may wait for the disk. */
-    private AcceptedAppend lookUpAndAccept(Append append, long deadlineMs, Optional<Epoch> only) {
+    private Append.Accepted lookUpAndAccept(Append append, long deadlineMs, Optional<Epoch> only) {
         StreamTails.Lookup streams = tails.lookUp(append.streams());
         synchronized (this) {
             if (!tails.isOutdated(streams)) {
@@ -195,7 +191,7 @@ public final class PrimaryLog {
     }
 
     /** The steps of an append. Called under the monitor, so a condition still holds when the entries are written. */
-    private AcceptedAppend accept(Append append, StreamTails.Lookup streams, long deadlineMs, Optional<Epoch> only) {
+    private Append.Accepted accept(Append append, StreamTails.Lookup streams, long deadlineMs, Optional<Epoch> only) {
         // Check that this node accepts the append.
         requireAccepting(append, only);
         Epoch epoch = current.id();
@@ -213,7 +209,7 @@ public final class PrimaryLog {
         Optional<IdempotencyWindow.Known> earlier = hasKey ? window.find(keyed, log.end(), nowMs) : Optional.empty();
         if (earlier.isPresent()) {
             IdempotencyWindow.Known known = earlier.get();
-            return new AcceptedAppend(epoch, known.timestamp(), pending.await(known.last(), w, deadlineMs));
+            return new Append.Accepted(epoch, known.timestamp(), pending.await(known.last(), w, deadlineMs));
         }
 
         // Check the client's conditions.
@@ -232,12 +228,12 @@ public final class PrimaryLog {
         if (hasKey) {
             window.add(keyed, first, timestamp, nowMs);
         }
-        commitment.appended(first, last + 1);
+        pending.appended(first, last + 1);
         current.traced().add(last, append.trace());
         pending.forced(log.durable());
 
         // Register the waiter. The methods force() and acknowledge() complete it once w nodes hold the last entry.
-        return new AcceptedAppend(epoch, timestamp, pending.await(last, w, deadlineMs));
+        return new Append.Accepted(epoch, timestamp, pending.await(last, w, deadlineMs));
     }
 
     private void requireAccepting(Append append, Optional<Epoch> only) {
@@ -323,7 +319,7 @@ public final class PrimaryLog {
     public void followKeys() {
         long incarnation = log.incarnation();
         long end = log.end(); // read first: the committed offset of an earlier log may be higher
-        long committed = Math.min(end, commitment.offset());
+        long committed = Math.min(end, pending.committed());
         synchronized (this) {
             if (current == null) {
                 window.require(log.start(), committed, incarnation);
@@ -366,7 +362,7 @@ public final class PrimaryLog {
             return new Batch(
                     epoch.id(),
                     previousEpoch.getAsLong(),
-                    commitment.offset(),
+                    pending.committed(),
                     epoch.start(),
                     log.end(),
                     logStart,
@@ -386,7 +382,7 @@ public final class PrimaryLog {
      */
     private Map<UUID, Long> acknowledged(PrimaryEpoch epoch) {
         Map<UUID, Long> ends = new HashMap<>();
-        epoch.nodes().forEach((member, node) -> ends.put(node, commitment.appendBoundaryAtOrBefore(held(member))));
+        epoch.nodes().forEach((member, node) -> ends.put(node, pending.appendBoundaryAtOrBefore(held(member))));
         return ends;
     }
 
@@ -411,7 +407,7 @@ public final class PrimaryLog {
      */
     public synchronized long acknowledge(Member secondary, Epoch answered, long round, Acknowledgement answer) {
         if (!isCurrent(answered)) {
-            return pending.held().of(secondary);
+            return pending.heldBy(secondary);
         }
         rounds.answered(secondary, round, answer);
         current.acknowledged(secondary, answer);
@@ -426,8 +422,8 @@ public final class PrimaryLog {
      * @param answered the epoch of the call; an answer to another epoch is ignored
      */
     public synchronized void differs(Member secondary, Epoch answered, long end) {
-        if (isCurrent(answered) && end < pending.held().of(secondary)) {
-            pending.acknowledge(secondary, end, pending.held().counts(secondary));
+        if (isCurrent(answered) && end < pending.heldBy(secondary)) {
+            pending.acknowledge(secondary, end, pending.counts(secondary));
         }
     }
 
@@ -446,12 +442,12 @@ public final class PrimaryLog {
 
     /** The offset that a secondary has acknowledged in this epoch. */
     public long held(Member secondary) {
-        return pending.held().of(secondary);
+        return pending.heldBy(secondary);
     }
 
     /** Returns whether a secondary follows the epoch and counts, according to its last answer. */
     public boolean isFollowedBy(Member secondary) {
-        return pending.held().counts(secondary);
+        return pending.counts(secondary);
     }
 
     /**
@@ -487,7 +483,7 @@ public final class PrimaryLog {
     public void noteCommitted() {
         PrimaryEpoch epoch = current;
         if (epoch != null) {
-            long known = commitment.offset();
+            long known = pending.committed();
             identity.update(before -> before.isOf(epoch.id()) ? before.committed(known) : before);
         }
     }
@@ -509,7 +505,7 @@ public final class PrimaryLog {
             throw new NotConfirmedException("This node is not the primary");
         }
         CompletionStage<ReadIndex> index =
-                reads.await(new ReadIndex(current.id(), commitment.offset()), rounds, clock.nowMs() + timeoutMs);
+                reads.await(new ReadIndex(current.id(), pending.committed()), rounds, clock.nowMs() + timeoutMs);
         reads.advance(rounds);
         return index;
     }
@@ -543,7 +539,7 @@ public final class PrimaryLog {
         changing.lock(); // keeps another epoch from starting
         try {
             requireEstablished();
-            long committed = commitment.offset(); // never falls, also under the next primary
+            long committed = pending.committed(); // never falls, also under the next primary
             if (before > committed) {
                 throw RequestRefusedException.notCommitted(committed, "be trimmed up to offset " + before);
             }
@@ -621,7 +617,7 @@ public final class PrimaryLog {
                     "The last change of the members is still in progress: a majority of "
                             + epoch.members().list() + " has not stored it yet");
         }
-        if (pending.held().heldByMajority() < commitment.offset()) {
+        if (pending.heldByMajority() < pending.committed()) {
             throw RequestRefusedException.membersUnchanged("Too few of "
                     + epoch.members().list() + " hold all committed entries; wait until they have caught up");
         }
@@ -644,7 +640,7 @@ public final class PrimaryLog {
             return List.of();
         }
         return epoch.members().learners().keySet().stream()
-                .filter(learner -> isFollowedBy(learner) && held(learner) >= commitment.offset())
+                .filter(learner -> isFollowedBy(learner) && held(learner) >= pending.committed())
                 .toList();
     }
 
@@ -688,7 +684,7 @@ public final class PrimaryLog {
                     "Cannot start epoch " + epoch + ": this node has voted in or followed epoch " + before.epoch());
         }
         Identity started = before.leading(next.currentEpoch(), settings.url(), next.members());
-        return before.isOf(next.currentEpoch().logId()) ? started.committed(commitment.offset()) : started;
+        return before.isOf(next.currentEpoch().logId()) ? started.committed(pending.committed()) : started;
     }
 
     private synchronized void start(ElectionResult next, long incarnation) {
@@ -713,7 +709,7 @@ public final class PrimaryLog {
         PrimaryEpoch epoch = current;
         return epoch != null
                 && !epoch.isEstablished()
-                && pending.held().holders(epoch.start()) >= epoch.election().followersNeeded();
+                && pending.holders(epoch.start()) >= epoch.election().followersNeeded();
     }
 
     /**
@@ -738,7 +734,7 @@ public final class PrimaryLog {
             boolean isNew = epoch == current && !epoch.isEstablished() && now.isOf(epoch.id()) && now.isComplete();
             if (isNew) {
                 epoch.establish();
-                commitment.established(epoch.start());
+                pending.established(epoch.start());
             }
             return isNew;
         }
@@ -794,8 +790,7 @@ public final class PrimaryLog {
 
     private Runnable clear(String why) {
         current = null;
-        commitment.end();
-        window.release(commitment.offset()); // the next primary may replace uncommitted entries
+        window.release(pending.committed()); // the next primary may replace uncommitted entries
         return withReads(pending.fail(InDoubtException.ofAppend(why)), "This node is no longer the primary");
     }
 
@@ -826,7 +821,7 @@ public final class PrimaryLog {
             long epoch = identity.load().epoch() + 1;
             ElectionResult next = new ElectionResult(new Epoch(logId, epoch), list.inEpoch(epoch), 0, false);
             log.clear();
-            commitment.startOver();
+            pending.startOver();
             identity.update(before -> started(before, next));
             start(next, log.incarnation());
             establish();
@@ -872,6 +867,6 @@ public final class PrimaryLog {
 
     /** Everything below this offset is committed, according to this node. */
     public long committed() {
-        return commitment.offset();
+        return pending.committed();
     }
 }

@@ -12,7 +12,7 @@ import io.replicatedlog.api.Operations.Operation;
 import io.replicatedlog.api.admin.ClusterDocuments;
 import io.replicatedlog.api.admin.EraseResource;
 import io.replicatedlog.api.admin.MemberNodes;
-import io.replicatedlog.api.append.AppendAnswer;
+import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.api.ingest.IngestRefusals;
 import io.replicatedlog.api.ingest.IngestResource;
 import io.replicatedlog.api.peer.ReplicateRequest;

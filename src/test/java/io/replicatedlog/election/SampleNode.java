@@ -21,7 +21,6 @@ import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.primary.Acknowledgements;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.Backoff;
 import io.replicatedlog.primary.PendingAppends;
@@ -113,7 +112,7 @@ final class SampleNode {
 
     SampleNode(Configured configured) {
         time.setWallClock(-1_000_000_000); // keeps epochs small
-        PendingAppends pending = new PendingAppends(new Acknowledgements(List.of()), committed, Runnable::run);
+        PendingAppends pending = new PendingAppends(List.of(), committed, Runnable::run);
         Member self = configured.isMember() ? member(1) : member(9);
         primaryLog = new PrimaryLog(
                 log,

@@ -88,7 +88,7 @@ class AppendDeadlinesTest {
     }
 
     private CompletableFuture<Outcome> append(int w, int timeoutMs) {
-        AcceptedAppend accepted = node.primary.append(keyed("", w, "a"), node.time.nowMs() + timeoutMs);
+        Append.Accepted accepted = node.primary.append(keyed("", w, "a"), node.time.nowMs() + timeoutMs);
         deadlines.schedule();
         return accepted.outcome().toCompletableFuture();
     }

@@ -63,7 +63,7 @@ class NoThreadTest {
     }
 
     private static CompletableFuture<Outcome> append(SamplePrimary node, AppendDeadlines deadlines, int timeoutMs) {
-        AcceptedAppend accepted = node.primary.append(keyed("", 3, "a"), node.time.nowMs() + timeoutMs);
+        Append.Accepted accepted = node.primary.append(keyed("", 3, "a"), node.time.nowMs() + timeoutMs);
         deadlines.schedule();
         return accepted.outcome().toCompletableFuture();
     }

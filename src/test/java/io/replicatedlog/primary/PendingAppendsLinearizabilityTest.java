@@ -55,6 +55,6 @@ public class PendingAppendsLinearizabilityTest {
 
     @Operation
     public long heldByMajority() {
-        return pending.held().heldByMajority();
+        return pending.heldByMajority();
     }
 }

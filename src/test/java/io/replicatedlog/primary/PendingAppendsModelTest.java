@@ -184,15 +184,15 @@ class PendingAppendsModelTest {
             assertThat(pending.size())
                     .isEqualTo((int) waiters.stream().filter(Waiter::waits).count());
             assertThat(pending.nextDeadlineMs()).isEqualTo(earliestDeadline());
-            assertThat(pending.held().heldByMajority()).isEqualTo(committed());
+            assertThat(pending.heldByMajority()).isEqualTo(committed());
             for (int node = 0; node < ends.length; node++) {
                 assertThat(acknowledged(node)).isEqualTo(ends[node]);
-                assertThat(pending.held().count(ends[node])).isEqualTo(holders(ends[node]));
+                assertThat(pending.count(ends[node])).isEqualTo(holders(ends[node]));
             }
         }
 
         private long acknowledged(int node) {
-            return node == PRIMARY ? pending.held().ofPrimary() : pending.held().of(secondary(node));
+            return node == PRIMARY ? pending.heldByPrimary() : pending.heldBy(secondary(node));
         }
 
         private OptionalLong earliestDeadline() {

@@ -90,7 +90,7 @@ class PendingAppendsRaceTest {
         start.await();
         long held = 0;
         while (held < CLIENTS * APPENDS_EACH) {
-            held = pending.held().ofPrimary();
+            held = pending.heldByPrimary();
             pending.acknowledge(secondary(node), held, true);
         }
         return null;
@@ -98,7 +98,7 @@ class PendingAppendsRaceTest {
 
     private Void expireUntilDone() throws Exception {
         start.await();
-        while (pending.held().ofPrimary() < CLIENTS * APPENDS_EACH) {
+        while (pending.heldByPrimary() < CLIENTS * APPENDS_EACH) {
             pending.expire(clock.incrementAndGet());
         }
         return null;

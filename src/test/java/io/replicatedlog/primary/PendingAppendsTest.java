@@ -61,8 +61,8 @@ class PendingAppendsTest {
         pending.acknowledge(secondary(1), 1, true);
 
         pending.start(secondaries(4), List.of());
-        assertThat(pending.held().nodes()).isEqualTo(5);
-        assertThat(pending.held().ofPrimary()).isZero();
+        assertThat(pending.nodes()).isEqualTo(5);
+        assertThat(pending.heldByPrimary()).isZero();
         pending.forced(1);
         CompletableFuture<Outcome> all = await(0, 5);
         for (int number = 1; number <= 4; number++) {
@@ -127,10 +127,9 @@ class PendingAppendsTest {
     /** The executor may be closed during shutdown. */
     @Test
     void shouldFailWaitingAppendsWithoutTheExecutor() {
-        PendingAppends stopping =
-                new PendingAppends(new Acknowledgements(secondaries(1)), new CommittedOffset(0), completions -> {
-                    throw new AssertionError("not by the executor");
-                });
+        PendingAppends stopping = new PendingAppends(secondaries(1), new CommittedOffset(0), completions -> {
+            throw new AssertionError("not by the executor");
+        });
         CompletableFuture<Outcome> waiter =
                 stopping.await(0, new WriteQuorum(2), NEVER).toCompletableFuture();
 
@@ -143,7 +142,7 @@ class PendingAppendsTest {
     void shouldCompleteAppendsOnTheExecutorWithoutHoldingTheMonitor() {
         Deque<Runnable> submitted = new ArrayDeque<>();
         PendingAppends[] self = new PendingAppends[1];
-        self[0] = new PendingAppends(new Acknowledgements(secondaries(1)), new CommittedOffset(0), completions -> {
+        self[0] = new PendingAppends(secondaries(1), new CommittedOffset(0), completions -> {
             assertThat(Thread.holdsLock(self[0])).isFalse();
             submitted.add(completions);
         });
@@ -166,10 +165,9 @@ class PendingAppendsTest {
     /** Tasks on the executor are expensive, and most acknowledgements complete no waiter. */
     @Test
     void shouldNotCallTheExecutorIfNoAppendWaits() {
-        PendingAppends idle =
-                new PendingAppends(new Acknowledgements(secondaries(1)), new CommittedOffset(0), completions -> {
-                    throw new AssertionError("no append waits");
-                });
+        PendingAppends idle = new PendingAppends(secondaries(1), new CommittedOffset(0), completions -> {
+            throw new AssertionError("no append waits");
+        });
 
         idle.forced(5);
         idle.acknowledge(secondary(1), 5, true);

@@ -108,7 +108,7 @@ class PrimaryLogEpochTest {
         node.acknowledge(1, SECOND, 1);
 
         assertThat(all).isCompletedWithValue(new Outcome(0, 2, 2, true));
-        assertThat(node.pending.held().nodes()).isEqualTo(2);
+        assertThat(node.pending.nodes()).isEqualTo(2);
     }
 
     @Test

@@ -137,7 +137,7 @@ class PrimaryLogTest {
         assertThatThrownBy(() -> node.append("x".repeat(10_000), 2)).isInstanceOf(LogFullException.class);
 
         assertThat(pending.size()).isZero();
-        assertThat(pending.held().ofPrimary()).isZero();
+        assertThat(pending.heldByPrimary()).isZero();
         assertThat(node.append("fits", 1)).isCompletedWithValue(new Outcome(0, 1, 1, true));
     }
 
@@ -217,7 +217,7 @@ class PrimaryLogTest {
 
         assertThat(node.acknowledge(1, FIRST, 1)).isZero();
         assertThat(waiter).isNotDone();
-        assertThat(pending.held().of(secondary(1))).isZero();
+        assertThat(pending.heldBy(secondary(1))).isZero();
 
         node.acknowledge(1, currentEpoch, 1);
         assertThat(waiter).isDone();

@@ -45,6 +45,6 @@ public final class SampleNodes {
     }
 
     public static PendingAppends pending(int nodes, CommittedOffset committed) {
-        return new PendingAppends(new Acknowledgements(secondaries(nodes - 1)), committed, Runnable::run);
+        return new PendingAppends(secondaries(nodes - 1), committed, Runnable::run);
     }
 }

@@ -8,7 +8,6 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.primary.AcceptedAppend;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.EndMovedException;
@@ -171,7 +170,7 @@ final class AppendingClient {
         }
         Optional<Epoch> epoch = node.process().primaryLog().currentEpoch();
         try {
-            AcceptedAppend accepted = taken.append(attempt.request(node.log().end()), attempt.timeoutMs);
+            Append.Accepted accepted = taken.append(attempt.request(node.log().end()), attempt.timeoutMs);
             node.heartbeatInvariants.checkQuorum();
             accepted.outcome().whenComplete((outcome, failure) -> {
                 if (failure != null) {

@@ -97,7 +97,7 @@ final class Recovery {
                 .as("the committed offset")
                 .isEqualTo(primary.log().end());
         PendingAppends pending = primary.process().pending();
-        for (int w = 1; w <= pending.held().nodes(); w++) {
+        for (int w = 1; w <= pending.nodes(); w++) {
             assertThat(pending.size(new WriteQuorum(w)))
                     .as("appends that wait for %d nodes", w)
                     .isZero();

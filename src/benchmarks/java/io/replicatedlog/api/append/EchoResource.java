@@ -2,6 +2,7 @@ package io.replicatedlog.api.append;
 
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.http.BodyReader;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.primary.PendingAppends.Outcome;

@@ -50,7 +50,7 @@ public record AppendCondition(String key, OptionalLong since, Set<Long> expected
 
     /** The Idempotency-Key of a request; empty if it has none. */
     public static String keyOf(HttpHeaders headers) {
-        List<String> values = headers.getRequestHeader(AppendParameters.IDEMPOTENCY_KEY);
+        List<String> values = headers.getRequestHeader(AppendResource.IDEMPOTENCY_KEY);
         return values == null || values.isEmpty() ? "" : key(values);
     }
 
@@ -106,7 +106,7 @@ public record AppendCondition(String key, OptionalLong since, Set<Long> expected
 
     /** Refuses the headers of a single append in a request with several, which would ignore them. */
     static void refuseHeaders(HttpHeaders headers) {
-        if (Stream.of(AppendParameters.IDEMPOTENCY_KEY, AppendParameters.IDEMPOTENCY_SINCE, LogIds.HEADER)
+        if (Stream.of(AppendResource.IDEMPOTENCY_KEY, AppendResource.IDEMPOTENCY_SINCE, LogIds.HEADER)
                 .anyMatch(name -> headers.getHeaderString(name) != null)) {
             throw new BadRequestProblem(
                     ProblemType.INVALID_CONDITION,

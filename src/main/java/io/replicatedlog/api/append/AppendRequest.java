@@ -1,6 +1,7 @@
 package io.replicatedlog.api.append;
 
 import io.replicatedlog.access.Permit;
+import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;

@@ -4,14 +4,16 @@ import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.api.append.Submission.Item;
+import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.identity.Members;
-import io.replicatedlog.primary.AcceptedAppend;
+import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.protocol.Failure;
@@ -164,7 +166,7 @@ public class Appends {
         }
 
         // Write the entries, on this thread. The intake then starts their replication and forces the disk.
-        List<AcceptedAppend> accepted = new ArrayList<>();
+        List<Append.Accepted> accepted = new ArrayList<>();
         List<CompletableFuture<AppendResult>> results =
                 node.intake().take(intake -> appendAll(items, sender, nodes, intake, accepted));
 
@@ -180,7 +182,7 @@ public class Appends {
 
     /** @param accepted receives the appends that the log has accepted */
     private List<CompletableFuture<AppendResult>> appendAll(
-            List<Item> items, Sender sender, int nodes, AppendIntake.Request intake, List<AcceptedAppend> accepted) {
+            List<Item> items, Sender sender, int nodes, AppendIntake.Request intake, List<Append.Accepted> accepted) {
         List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
         for (Item item : items) {
             CompletionStage<AppendResult> result =
@@ -211,13 +213,13 @@ public class Appends {
     }
 
     private CompletionStage<AppendResult> appendItem(
-            Item item, Sender sender, int nodes, AppendIntake.Request intake, List<AcceptedAppend> accepted) {
+            Item item, Sender sender, int nodes, AppendIntake.Request intake, List<Append.Accepted> accepted) {
         if (item.isRefused()) {
             throw item.refusal();
         }
         AppendRequest request = item.request();
         long startNs = System.nanoTime();
-        AcceptedAppend one = intake.append(request.append(request.quorum(config, nodes), sender), request.timeoutMs());
+        Append.Accepted one = intake.append(request.append(request.quorum(config, nodes), sender), request.timeoutMs());
         accepted.add(one);
         int count = request.messages().size();
         boolean isBulk = request.isBulk();
@@ -230,7 +232,7 @@ public class Appends {
     }
 
     private CompletableFuture<AppendResult> listed(
-            List<CompletableFuture<AppendResult>> results, List<AcceptedAppend> accepted) {
+            List<CompletableFuture<AppendResult>> results, List<Append.Accepted> accepted) {
         String logId = (accepted.isEmpty()
                         ? node.primaryLog().logId().orElseThrow()
                         : accepted.get(0).epoch().logId())

@@ -4,6 +4,7 @@ import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
+import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
@@ -53,7 +54,7 @@ public class AppendsResource {
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
         AppendCondition.refuseHeaders(headers);
         Sender sender = Sender.of(headers, http, access);
-        Map<String, List<String>> forwarded = AppendParameters.forwarded(headers);
+        Map<String, List<String>> forwarded = AppendResource.forwarded(headers);
         return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded)));
     }
 

@@ -56,7 +56,7 @@ class SecondaryAppends {
         ForwardedRequest alone = submission.forPrimary().get();
         boolean mayShare = !submission.hasIndependentAppends()
                 && alone.body().length <= MAX_SHARED_BYTES
-                && !alone.headers().containsKey(AppendParameters.TRACE);
+                && !alone.headers().containsKey(AppendResource.TRACE);
         Optional<SharedAppend> shared = mayShare ? shared(submission) : Optional.empty();
         return forwarder.append(alone, shared, submission.sender().connection()).thenApply(AppendResult::of);
     }

@@ -1,14 +1,15 @@
 package io.replicatedlog.api.append;
 
-import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_KEY;
-import static io.replicatedlog.api.append.AppendParameters.IDEMPOTENCY_SINCE;
-import static io.replicatedlog.api.append.AppendParameters.REDIRECT;
+import static io.replicatedlog.api.append.AppendResource.IDEMPOTENCY_KEY;
+import static io.replicatedlog.api.append.AppendResource.IDEMPOTENCY_SINCE;
+import static io.replicatedlog.api.append.AppendResource.REDIRECT;
 
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
+import io.replicatedlog.api.StreamNames;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -22,6 +23,7 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /** {@code POST /api/v1/streams/NAME}: appends to a named stream. */
@@ -53,6 +55,10 @@ public class StreamAppendResource {
             @Context HttpServletRequest http,
             InputStream body)
             throws IOException {
-        return log.decodeAndSubmit(AppendParameters.of(uri, headers, http, name), body);
+        // Every node refuses an invalid condition or name at once.
+        OptionalLong expected = AppendCondition.ofStream(
+                AppendResource.header(headers, HttpHeaders.IF_MATCH),
+                AppendResource.header(headers, HttpHeaders.IF_NONE_MATCH));
+        return log.decodeAndSubmit(StreamNames.require(name), expected, uri, headers, http, body);
     }
 }

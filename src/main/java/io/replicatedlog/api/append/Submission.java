@@ -1,8 +1,15 @@
 package io.replicatedlog.api.append;
 
+import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.access.AccessRefusedException;
+import io.replicatedlog.access.Permit;
+import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.Forwarder;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.WaitingClients.Client;
+import io.replicatedlog.tracing.Tracing;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import java.io.ByteArrayOutputStream;
@@ -33,6 +40,30 @@ public record Submission(
 
     Submission(Sender sender, List<Item> items, boolean hasIndependentAppends, Supplier<ForwardedRequest> forPrimary) {
         this(sender, items, hasIndependentAppends, false, forPrimary);
+    }
+
+    /**
+     * The client of a request that appends. Valid on any thread, unlike the platform's objects.
+     *
+     * @param credentials the headers with the token. The primary checks the token again, and trusts no other node's word
+     * @param isForwarded whether another node has forwarded the request; then this node does not
+     */
+    public record Sender(
+            Client connection,
+            Permit permit,
+            Map<String, List<String>> credentials,
+            SpanContext trace,
+            boolean isForwarded) {
+
+        /** Must be called on the request's own thread. */
+        public static Sender of(HttpHeaders headers, HttpServletRequest http, ClientAccess access) {
+            return new Sender(
+                    Client.of(http),
+                    access.permit(http),
+                    Forwarder.passedOn(headers, Forwarder.CREDENTIALS),
+                    Tracing.current(),
+                    headers.getHeaderString(Forwarder.FORWARDED) != null);
+        }
     }
 
     /** One append, or the reason for its refusal. The other component is {@code null}. */
@@ -67,7 +98,7 @@ public record Submission(
             Map<String, List<String>> headers = new HashMap<>(sender.credentials());
             headers.put(HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON));
             headers.put(
-                    AppendParameters.IDEMPOTENCY_KEY,
+                    AppendResource.IDEMPOTENCY_KEY,
                     List.of(AppendCondition.asHeader(request.condition().key())));
             return new ForwardedRequest(AppendResource.PATH, headers, AppendJson.body(request));
         });
@@ -111,7 +142,7 @@ public record Submission(
                 return new ForwardedRequest(first.path(), first.headers(), lines(marked));
             }
             Map<String, List<String>> headers = new HashMap<>(first.headers());
-            headers.putIfAbsent(AppendParameters.IDEMPOTENCY_SINCE, List.of(Long.toString(since)));
+            headers.putIfAbsent(AppendResource.IDEMPOTENCY_SINCE, List.of(Long.toString(since)));
             return new ForwardedRequest(first.path(), headers, first.body());
         });
     }

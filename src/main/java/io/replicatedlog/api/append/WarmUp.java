@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.FromNodes;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.RequestBodies;

@@ -1,7 +1,7 @@
 package io.replicatedlog.api.ingest;
 
-import io.replicatedlog.api.append.AppendAnswer;
 import io.replicatedlog.api.append.AppendResult;
+import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;

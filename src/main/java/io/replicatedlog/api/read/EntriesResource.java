@@ -147,7 +147,7 @@ public class EntriesResource {
         Entry entry = found.iterator().next();
         Permit permit = access.permit(request);
         permit.require(permit.rights().reads(entry.stream()), Rights.READER); // a limited role would name the stream
-        Integer acks = node.primaryLog().isEstablished() ? node.pending().held().count(entry.offset()) : null;
+        Integer acks = node.primaryLog().isEstablished() ? node.pending().count(entry.offset()) : null;
         EntryDocument document = new EntryDocument(
                 entry.offset(),
                 entry.epoch(),

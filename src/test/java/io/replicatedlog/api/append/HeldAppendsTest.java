@@ -4,6 +4,7 @@ import static io.replicatedlog.http.Requests.utf8;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;

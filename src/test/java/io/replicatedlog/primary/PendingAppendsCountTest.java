@@ -4,19 +4,21 @@ import static io.replicatedlog.primary.SampleNodes.secondaries;
 import static io.replicatedlog.primary.SampleNodes.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.reading.CommittedOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class AcknowledgementsTest {
+/** Which nodes count as holders of an entry. */
+class PendingAppendsCountTest {
 
-    private final Acknowledgements held = new Acknowledgements(secondaries(4));
+    private final PendingAppends held = new PendingAppends(secondaries(4), new CommittedOffset(0), Runnable::run);
 
     @Test
     void shouldCountTheNodesThatHoldAnEntry() {
         held.forced(10);
-        held.acknowledged(secondary(1), 2, true);
-        held.acknowledged(secondary(4), 7, true);
-        held.acknowledged(secondary(2), 10, true);
+        held.acknowledge(secondary(1), 2, true);
+        held.acknowledge(secondary(4), 7, true);
+        held.acknowledge(secondary(2), 10, true);
 
         assertThat(held.nodes()).isEqualTo(5);
         assertThat(held.count(1)).isEqualTo(4);
@@ -32,7 +34,7 @@ class AcknowledgementsTest {
     @Test
     void shouldNotCountAnEntryThatThePrimaryHasNotForced() {
         for (int number = 1; number <= 4; number++) {
-            held.acknowledged(secondary(number), 9, true);
+            held.acknowledge(secondary(number), 9, true);
         }
         assertThat(held.count(0)).isZero();
         assertThat(held.heldBy(3)).isZero();
@@ -48,27 +50,27 @@ class AcknowledgementsTest {
     void shouldReturnThePreviousOffset() {
         assertThat(held.forced(3)).isZero();
         assertThat(held.forced(5)).isEqualTo(3);
-        assertThat(held.acknowledged(secondary(1), 5, true)).isZero();
-        assertThat(held.acknowledged(secondary(1), 2, true))
+        assertThat(held.acknowledge(secondary(1), 5, true)).isZero();
+        assertThat(held.acknowledge(secondary(1), 2, true))
                 .as("it lost entries")
                 .isEqualTo(5);
-        assertThat(held.of(secondary(1))).isEqualTo(2);
-        assertThat(held.ofPrimary()).isEqualTo(5);
+        assertThat(held.heldBy(secondary(1))).isEqualTo(2);
+        assertThat(held.heldByPrimary()).isEqualTo(5);
     }
 
     @Test
     void shouldNotCountASecondaryThatMayLackEntries() {
         held.forced(5);
-        held.acknowledged(secondary(1), 5, true);
-        held.acknowledged(secondary(2), 5, false);
+        held.acknowledge(secondary(1), 5, true);
+        held.acknowledge(secondary(2), 5, false);
 
         assertThat(held.count(4)).isEqualTo(2);
         assertThat(held.heldByMajority()).isZero();
         assertThat(held.holders(5)).isEqualTo(1);
         assertThat(held.counts(secondary(2))).isFalse();
-        assertThat(held.of(secondary(2))).as("its offset is known").isEqualTo(5);
+        assertThat(held.heldBy(secondary(2))).as("its offset is known").isEqualTo(5);
 
-        held.acknowledged(secondary(2), 5, true);
+        held.acknowledge(secondary(2), 5, true);
         assertThat(held.heldByMajority()).isEqualTo(5);
         assertThat(held.holders(5)).isEqualTo(2);
         assertThat(held.holders(6)).isZero();
@@ -77,15 +79,15 @@ class AcknowledgementsTest {
     @Test
     void shouldNotCountASecondaryThatRefusedUntilItAcknowledgesAgain() {
         held.forced(5);
-        held.acknowledged(secondary(1), 5, true);
+        held.acknowledge(secondary(1), 5, true);
 
         held.refused(secondary(1));
         assertThat(held.counts(secondary(1))).isFalse();
         assertThat(held.count(0)).isEqualTo(1);
         assertThat(held.holders(0)).isZero();
-        assertThat(held.of(secondary(1))).isEqualTo(5);
+        assertThat(held.heldBy(secondary(1))).isEqualTo(5);
 
-        held.acknowledged(secondary(1), 2, true);
+        held.acknowledge(secondary(1), 2, true);
         assertThat(held.count(1)).isEqualTo(2);
     }
 
@@ -94,7 +96,7 @@ class AcknowledgementsTest {
         assertThat(held.holders(0)).as("no secondary has acknowledged offset 0").isZero();
         assertThat(held.counts(secondary(1))).isFalse();
 
-        held.acknowledged(secondary(1), 0, true);
+        held.acknowledge(secondary(1), 0, true);
 
         assertThat(held.holders(0)).isEqualTo(1);
     }
@@ -103,12 +105,12 @@ class AcknowledgementsTest {
     void shouldKeepAcknowledgedOffsetsWhenMembersChange() {
         held.start(secondaries(2), List.of(secondary(3)));
         held.forced(3);
-        held.acknowledged(secondary(1), 2, true);
-        held.acknowledged(secondary(3), 3, true);
+        held.acknowledge(secondary(1), 2, true);
+        held.acknowledge(secondary(3), 3, true);
         assertThat(held.count(0)).as("a learner does not count").isEqualTo(2);
         assertThat(held.heldByMajority()).isEqualTo(2);
         assertThat(held.holders(3)).isZero();
-        assertThat(held.of(secondary(3))).isEqualTo(3);
+        assertThat(held.heldBy(secondary(3))).isEqualTo(3);
 
         held.change(secondaries(3), List.of());
 
@@ -121,20 +123,20 @@ class AcknowledgementsTest {
         assertThat(held.nodes()).isEqualTo(2);
         assertThat(held.heldByMajority()).isEqualTo(2);
         assertThat(held.heldBy(3)).as("more nodes than members").isZero();
-        assertThat(held.of(secondary(3))).isZero();
+        assertThat(held.heldBy(secondary(3))).isZero();
     }
 
     @Test
     void shouldForgetAcknowledgementsWhenAnEpochStarts() {
         held.forced(3);
-        held.acknowledged(secondary(1), 3, true);
+        held.acknowledge(secondary(1), 3, true);
 
         held.start(secondaries(2), List.of());
 
         assertThat(held.nodes()).isEqualTo(3);
-        assertThat(held.ofPrimary()).isZero();
-        assertThat(held.of(secondary(1))).isZero();
-        assertThat(held.of(secondary(4))).as("not a member of this epoch").isZero();
+        assertThat(held.heldByPrimary()).isZero();
+        assertThat(held.heldBy(secondary(1))).isZero();
+        assertThat(held.heldBy(secondary(4))).as("not a member of this epoch").isZero();
         assertThat(held.counts(secondary(4))).isFalse();
     }
 
@@ -143,29 +145,29 @@ class AcknowledgementsTest {
     void shouldIgnoreASecondaryThatIsNotAMember() {
         held.forced(3);
 
-        assertThat(held.acknowledged(secondary(9), 3, true)).isZero();
+        assertThat(held.acknowledge(secondary(9), 3, true)).isZero();
         held.refused(secondary(9));
 
         assertThat(held.nodes()).isEqualTo(5);
         assertThat(held.count(2)).isEqualTo(1);
-        assertThat(held.of(secondary(9))).isZero();
+        assertThat(held.heldBy(secondary(9))).isZero();
     }
 
     @Test
-    void shouldForgetAcknowledgementsWhenCleared() {
+    void shouldForgetAcknowledgementsWhenAnEpochEnds() {
         held.forced(3);
-        held.acknowledged(secondary(1), 3, true);
+        held.acknowledge(secondary(1), 3, true);
 
-        held.clear();
+        held.fail(new IllegalStateException());
 
-        assertThat(held.ofPrimary()).isZero();
-        assertThat(held.of(secondary(1))).isZero();
+        assertThat(held.heldByPrimary()).isZero();
+        assertThat(held.heldBy(secondary(1))).isZero();
         assertThat(held.nodes()).isEqualTo(5);
     }
 
     @Test
     void shouldCountASinglePrimaryAsTheMajority() {
-        Acknowledgements alone = new Acknowledgements(List.of());
+        PendingAppends alone = new PendingAppends(List.of(), new CommittedOffset(0), Runnable::run);
         alone.forced(3);
 
         assertThat(alone.nodes()).isEqualTo(1);

@@ -13,24 +13,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commit rule, among five nodes. */
-class CommitmentTest {
+class PendingAppendsCommitTest {
 
-    private final Acknowledgements held = new Acknowledgements(secondaries(4));
     private final CommittedOffset committed = new CommittedOffset(0);
-    private final Commitment commitment = new Commitment(held, committed);
+    private final PendingAppends pending = new PendingAppends(secondaries(4), committed, Runnable::run);
 
     @Test
     void shouldCommitWhatAMajorityHoldsInAnEstablishedEpoch() {
-        commitment.established(0);
-        held.forced(3);
-        held.acknowledged(secondary(1), 2, true);
-        commitment.advance();
-        assertThat(commitment.offset()).isZero();
+        pending.established(0);
+        pending.forced(3);
+        pending.acknowledge(secondary(1), 2, true);
+        assertThat(pending.committed()).isZero();
 
-        held.acknowledged(secondary(2), 1, true);
-        commitment.advance();
+        pending.acknowledge(secondary(2), 1, true);
 
-        assertThat(commitment.offset()).isEqualTo(1);
+        assertThat(pending.committed()).isEqualTo(1);
         assertThat(committed.get()).as("readers see it").isEqualTo(1);
     }
 
@@ -41,90 +38,85 @@ class CommitmentTest {
     @ParameterizedTest
     @CsvSource({"3, 3", "4, 4"})
     void shouldCommitTheEntriesOfEarlierEpochsOnceTheEpochIsEstablished(long firstEnd, long offset) {
-        held.forced(5);
-        held.acknowledged(secondary(1), firstEnd, true);
-        held.acknowledged(secondary(2), 5, true);
-        commitment.advance();
-        assertThat(commitment.offset()).as("before the epoch is established").isZero();
+        pending.forced(5);
+        pending.acknowledge(secondary(1), firstEnd, true);
+        pending.acknowledge(secondary(2), 5, true);
+        assertThat(pending.committed()).as("before the epoch is established").isZero();
 
-        commitment.established(3);
+        pending.established(3);
 
-        assertThat(commitment.offset()).isEqualTo(offset);
+        assertThat(pending.committed()).isEqualTo(offset);
     }
 
     @Test
     void shouldCommitAllEntriesOfAnAppendOrNone() {
-        commitment.established(2);
-        commitment.appended(2, 3);
-        commitment.appended(3, 6);
-        commitment.appended(6, 7);
-        commitment.appended(7, 9);
-        held.forced(9);
-        held.acknowledged(secondary(1), 9, true);
+        pending.established(2);
+        pending.appended(2, 3);
+        pending.appended(3, 6);
+        pending.appended(6, 7);
+        pending.appended(7, 9);
+        pending.forced(9);
+        pending.acknowledge(secondary(1), 9, true);
         long[] whole = {2, 2, 2, 3, 3, 3, 6, 7, 7, 9};
 
         for (int end = 0; end <= 9; end++) {
-            held.acknowledged(secondary(2), end, true);
-            commitment.advance();
+            pending.acknowledge(secondary(2), end, true);
 
-            assertThat(commitment.offset()).as("a majority holds %d", end).isEqualTo(whole[end]);
+            assertThat(pending.committed()).as("a majority holds %d", end).isEqualTo(whole[end]);
         }
     }
 
     @Test
     void shouldForgetTheAppendsOfAnEpochThatHasEnded() {
-        commitment.established(0);
-        commitment.appended(0, 5);
-        commitment.end();
-        held.forced(4);
-        held.acknowledged(secondary(1), 4, true);
-        held.acknowledged(secondary(2), 4, true);
+        pending.established(0);
+        pending.appended(0, 5);
+        pending.fail(new IllegalStateException());
+        pending.forced(4);
+        pending.acknowledge(secondary(1), 4, true);
+        pending.acknowledge(secondary(2), 4, true);
 
-        commitment.established(2);
+        pending.established(2);
 
-        assertThat(commitment.offset()).isEqualTo(4);
+        assertThat(pending.committed()).isEqualTo(4);
     }
 
     /** The offset advances less often with too many appends to track separately, but finally reaches the end. */
     @Test
     void shouldCommitAppendsTogetherIfTooManyAreUncommitted() {
-        commitment.established(0);
-        held.acknowledged(secondary(1), Long.MAX_VALUE, true);
+        pending.established(0);
+        pending.acknowledge(secondary(1), Long.MAX_VALUE, true);
         int appends = 150_000;
         for (int i = 0; i < appends; i++) {
-            commitment.appended(2 * i, 2 * i + 2);
+            pending.appended(2 * i, 2 * i + 2);
         }
-        held.forced(2 * appends);
+        pending.forced(2 * appends);
         for (int end = 0; end < 2 * appends; end += 999) {
-            held.acknowledged(secondary(2), end, true);
-            commitment.advance();
-            assertThat(commitment.offset()).isEven().isBetween(Math.min(end - 1L, 199_998), (long) end);
+            pending.acknowledge(secondary(2), end, true);
+            assertThat(pending.committed()).isEven().isBetween(Math.min(end - 1L, 199_998), (long) end);
         }
-        held.acknowledged(secondary(2), 2 * appends, true);
-        commitment.advance();
+        pending.acknowledge(secondary(2), 2 * appends, true);
 
-        assertThat(commitment.offset()).isEqualTo(2 * appends);
+        assertThat(pending.committed()).isEqualTo(2 * appends);
     }
 
     @Test
     void shouldCommitNothingOnceTheEpochHasEnded() {
-        commitment.established(0);
-        held.forced(1);
-        commitment.end();
+        pending.established(0);
+        pending.fail(new IllegalStateException());
+        pending.forced(1);
         for (int number = 1; number <= 4; number++) {
-            held.acknowledged(secondary(number), 1, true);
+            pending.acknowledge(secondary(number), 1, true);
         }
-        commitment.advance();
 
-        assertThat(commitment.offset()).isZero();
+        assertThat(pending.committed()).isZero();
     }
 
     /** Random losses and sequences of epochs. */
     @Test
     void shouldNeverFallOrPassTheStartOfTheEpochAndTheOffsetOfTheMajority() {
         Seeds.each(300, random -> {
-            Acknowledgements all = new Acknowledgements(secondaries(random.nextInt(6)));
-            Commitment rule = new Commitment(all, new CommittedOffset(0));
+            PendingAppends rule =
+                    new PendingAppends(secondaries(random.nextInt(6)), new CommittedOffset(0), Runnable::run);
             long end = 0;
             long start = 0;
             boolean isEstablished = false;
@@ -143,30 +135,28 @@ class CommitmentTest {
                         rule.appended(first, end);
                         boundaries.add(end);
                     }
-                    case 2 -> all.forced(random.nextLong(end + 1));
+                    case 2 -> rule.forced(random.nextLong(end + 1));
                     case 3 -> {
                         if (random.nextInt(10) == 0) {
                             isEstablished = false;
-                            rule.end();
-                            all.clear();
+                            rule.fail(new IllegalStateException());
                         }
                     }
                     default -> {
-                        if (all.nodes() > 1) {
-                            all.acknowledged(
-                                    secondary(1 + random.nextInt(all.nodes() - 1)),
+                        if (rule.nodes() > 1) {
+                            rule.acknowledge(
+                                    secondary(1 + random.nextInt(rule.nodes() - 1)),
                                     random.nextLong(end + 1),
                                     random.nextInt(4) > 0);
                         }
                     }
                 }
-                rule.advance();
-                assertThat(rule.offset()).isGreaterThanOrEqualTo(before).isIn(boundaries);
-                if (rule.offset() > before) {
+                assertThat(rule.committed()).isGreaterThanOrEqualTo(before).isIn(boundaries);
+                if (rule.committed() > before) {
                     assertThat(isEstablished).isTrue();
-                    assertThat(rule.offset()).isLessThanOrEqualTo(Math.max(start, all.heldByMajority()));
+                    assertThat(rule.committed()).isLessThanOrEqualTo(Math.max(start, rule.heldByMajority()));
                 }
-                before = rule.offset();
+                before = rule.committed();
             }
         });
     }
