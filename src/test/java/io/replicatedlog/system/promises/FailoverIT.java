@@ -19,11 +19,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /** Automatic fail-over: any node can become the primary. The nodes have the configuration of releases without fail-over. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FailoverIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -222,8 +226,6 @@ class FailoverIT {
         assertThat(promote(third, "nobody").status()).isEqualTo(404);
         assertThat(third.client().post("/api/v1/cluster/primary", "{}").status())
                 .isEqualTo(400);
-        third.kill();
-        await().atMost(SOON).until(() -> promote(before, third.url()).status() == 409);
         assertThat(leader()).isEqualTo(next);
     }
 
@@ -250,10 +252,20 @@ class FailoverIT {
         }
     }
 
+    /** Runs last, because it leaves two nodes dead. */
     @Test
-    void shouldBecomeReadOnlyWhenTwoOfThreeNodesAreDown() {
+    @Order(Order.DEFAULT + 1)
+    void shouldNotPromoteADeadNodeAndBecomeReadOnlyWhenTwoOfThreeNodesAreDown() {
         LibertyNode alone = leader();
-        cluster.nodes().stream().filter(node -> node != alone).forEach(LibertyNode::kill);
+        LibertyNode asked = other(alone);
+        LibertyNode dead = third(alone, asked);
+
+        dead.kill();
+
+        await().atMost(SOON).until(() -> promote(asked, dead.url()).status() == 409);
+        assertThat(leader()).isEqualTo(alone);
+
+        asked.kill();
 
         await().atMost(SOON).until(() -> alone.client().mode(), "READ_ONLY"::equals);
         assertThat(alone.client().append("refused", 1).status()).isEqualTo(503);
