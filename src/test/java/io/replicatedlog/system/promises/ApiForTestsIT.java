@@ -56,26 +56,6 @@ class ApiForTestsIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldAnswerOutcomeUnknownToAppendsThatWaitForAReplacedLog() {
-        cluster.secondary(1).kill();
-        CompletableFuture<Answer> waiting = primary.appendAsync("waiting", 3);
-        await().until(() -> primary.cluster().getInt("waitingAppends") == 1);
-
-        primary.post("/api/test/clean", "");
-
-        assertThat(waiting).succeedsWithin(Duration.ofSeconds(10)).satisfies(answer -> {
-            assertThat(answer.status()).isEqualTo(503);
-            assertThat(answer.problem()).isEqualTo("outcome-unknown");
-            assertThat(answer.json().getString("appended")).isEqualTo("unknown");
-            assertThat(answer.headers())
-                    .as("a retry could store the message twice")
-                    .doesNotContainKey("Retry-After");
-        });
-        // The secondary holds the old log and would refuse the new one.
-        cluster.secondary(1).moveDataAway();
-    }
-
-    @Test
     void shouldBlockReplicationAndResumeIt() {
         LibertyNode blocked = cluster.secondary(1);
         block(blocked, true);
@@ -127,12 +107,25 @@ class ApiForTestsIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldReportASecondaryWithAnotherLogAndKeepThatLog() {
+    void shouldAnswerOutcomeUnknownForAReplacedLogAndReportASecondaryThatKeepsIt() {
         primary.append("of the first log", 3);
         LibertyNode away = cluster.secondary(1);
         var before = away.client().messages();
         away.kill();
+        CompletableFuture<Answer> waiting = primary.appendAsync("waiting", 3);
+        await().until(() -> primary.cluster().getInt("waitingAppends") == 1);
+
         assertThat(primary.post("/api/test/clean", "").body()).contains(away.url());
+
+        assertThat(waiting).succeedsWithin(Duration.ofSeconds(10)).satisfies(answer -> {
+            assertThat(answer.status()).isEqualTo(503);
+            assertThat(answer.problem()).isEqualTo("outcome-unknown");
+            assertThat(answer.json().getString("appended")).isEqualTo("unknown");
+            assertThat(answer.headers())
+                    .as("a retry could store the message twice")
+                    .doesNotContainKey("Retry-After");
+        });
+
         away.launch().awaitReady();
 
         await().atMost(Duration.ofSeconds(20))
