@@ -41,6 +41,10 @@ class StoppedNodeIT {
     private static LibertyCluster cluster;
 
     private final LibertyNode secondary = cluster.secondary(1);
+
+    /** Down from the first test until the last one. */
+    private final LibertyNode stopped = cluster.secondary(2);
+
     private final Queue<String> stored = new ConcurrentLinkedQueue<>();
 
     @BeforeAll
@@ -59,12 +63,12 @@ class StoppedNodeIT {
         List<CompletableFuture<Answer>> refusals = IntStream.range(0, 3)
                 .mapToObj(client -> CompletableFuture.supplyAsync(() -> appendUntilRefused("client " + client)))
                 .toList();
-        LogClient patient = new LogClient(secondary.url(), LIMIT);
+        LogClient patient = new LogClient(stopped.url(), LIMIT);
         CompletableFuture<Answer> reader = patient.sendAsync(
                 patient.request("/api/v1/entries?from=1000000&waitMs=60000").build());
         await().atMost(Duration.ofSeconds(60)).until(() -> stored.size() > 30);
 
-        secondary.stop();
+        stopped.stop();
 
         assertThat(refusals).allSatisfy(refusal -> {
             Answer answer = refusal.join();
@@ -84,8 +88,7 @@ class StoppedNodeIT {
     @Test
     @Order(2)
     void shouldAnswerAllWaitingClientsWithinTwoSeconds() throws IOException {
-        cluster.heal();
-        cluster.secondary(2).kill();
+        stopped.close();
         for (LibertyNode node : List.of(secondary, cluster.primary())) {
             LogClient client = new LogClient(node.url(), LIMIT);
             long end = cluster.primary().client().end();
@@ -138,7 +141,7 @@ class StoppedNodeIT {
                 "REQUEST_TIMEOUT_MILLISECONDS", "10000",
                 "REPLICATEDLOG_MAX_BATCH_ENTRIES", "1"));
         cluster.heal();
-        List<LibertyNode> followers = List.of(secondary, cluster.secondary(2));
+        List<LibertyNode> followers = List.of(secondary, stopped);
         assertThat(primary.client().append("on all nodes", 3).status()).isEqualTo(200);
         followers.forEach(LibertyNode::freeze);
         for (String message : List.of("under way", "not sent yet")) {
@@ -156,7 +159,7 @@ class StoppedNodeIT {
 
     /** Appends messages one after the other on a persistent connection. */
     private Answer appendUntilRefused(String name) {
-        LogClient client = new LogClient(secondary.url(), LIMIT);
+        LogClient client = new LogClient(stopped.url(), LIMIT);
         for (int i = 0; ; i++) {
             String message = name + " " + i;
             Answer answer = client.append(message, 1);
