@@ -47,11 +47,12 @@ class StorageFailureIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldNotServeADamagedLogUntilItIsRepairedFromAnotherNode() throws IOException {
+    void shouldRefuseADamagedIdentityAndNotServeADamagedLogUntilItIsRepaired() throws IOException {
         primary.append("a message that will be damaged", 3);
         primary.append("intact", 3);
         LibertyNode damaged = cluster.secondary(1);
         cluster.nodes().forEach(LibertyNode::kill);
+        assertDoesNotStartWithADamagedIdentity(cluster.secondary(2));
         BitFlip.in(damaged.lastSegment(), 40);
 
         damaged.launch();
@@ -72,6 +73,21 @@ class StorageFailureIT extends SharedCluster.HealedBeforeEach {
         cluster.heal();
         assertThat(damaged.logSinceStart()).contains("is whole again");
         assertThat(damaged.client().messages()).isEqualTo(primary.messages());
+        assertThat(cluster.secondary(2).client().messages()).isEqualTo(primary.messages());
+    }
+
+    /** Takes a node that is down, and leaves it down with its identity file intact. */
+    private static void assertDoesNotStartWithADamagedIdentity(LibertyNode node) throws IOException {
+        Path identity = node.data().resolve("identity");
+        byte[] before = Files.readAllBytes(identity);
+        BitFlip.in(identity, 30);
+
+        int status = node.launch().awaitExit();
+
+        assertThat(status).as("EX_IOERR").isEqualTo(74);
+        assertThat(node.logSinceStart())
+                .contains("Node stops, its storage cannot be used: " + identity + " is damaged");
+        Files.write(identity, before);
     }
 
     @Test
@@ -98,25 +114,6 @@ class StorageFailureIT extends SharedCluster.HealedBeforeEach {
 
         assertThat(primary.append("on all nodes again", 3).status()).isEqualTo(200);
         await().until(() -> Probes.getsClients(node));
-    }
-
-    @Test
-    void shouldNotStartWithADamagedIdentityFile() throws IOException {
-        primary.append("held", 3);
-        LibertyNode node = cluster.secondary(2);
-        node.kill();
-        Path identity = node.data().resolve("identity");
-        byte[] before = Files.readAllBytes(identity);
-        BitFlip.in(identity, 30);
-
-        int status = node.launch().awaitExit();
-
-        assertThat(status).as("EX_IOERR").isEqualTo(74);
-        assertThat(node.logSinceStart())
-                .contains("Node stops, its storage cannot be used: " + identity + " is damaged");
-        Files.write(identity, before);
-        cluster.heal();
-        assertThat(node.client().messages()).isEqualTo(primary.messages());
     }
 
     @Test
