@@ -51,10 +51,12 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldWaitForSecondariesThatMayHoldMoreEntriesAndNameThem() {
+    void shouldNameTheDeadPrimaryAndThenTheSecondariesThatItWaitsFor() {
         primary.append("held by two", 3);
-        cluster.secondary(2).kill();
         cluster.primary().kill();
+        assertRemembersThePrimary(cluster.secondary(1), "held by two");
+
+        cluster.secondary(2).kill();
         cluster.primary().moveDataAway();
         cluster.primary().launch().awaitReady();
 
@@ -75,11 +77,8 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
         assertThat(sameOnEveryNode()).endsWith("held by two");
     }
 
-    @Test
-    void shouldRememberThePrimaryWhenASecondaryStartsAlone() {
-        primary.append("before", 3);
-        LibertyNode alone = cluster.secondary(1);
-        cluster.primary().kill();
+    /** Restarts a secondary while the primary is down. */
+    private static void assertRemembersThePrimary(LibertyNode alone, String lastMessage) {
         alone.kill();
         alone.launch().awaitReady();
 
@@ -89,7 +88,7 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
         assertThat(refused.problem()).isEqualTo("primary-unknown");
         assertThat(refused.json().getString("detail"))
                 .contains(cluster.primary().url());
-        assertThat(alone.client().messages()).endsWith("before");
+        assertThat(alone.client().messages()).endsWith(lastMessage);
     }
 
     private long epoch() {
