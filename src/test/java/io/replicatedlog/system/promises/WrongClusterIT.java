@@ -6,40 +6,27 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.SharedCluster;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Misconfigured clusters: a node that is not a member, and one node under two URLs. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-class WrongClusterIT {
+class WrongClusterIT extends SharedCluster.HealedBeforeEach {
 
+    /** Of the misconfigured primaries. */
     private static final Map<String, String> SETTINGS =
             Map.of("REQUEST_TIMEOUT_MILLISECONDS", "1000", "HEALTHCHECK_PERIOD_MILLISECOND", "300");
 
-    private static LibertyCluster cluster;
-
     private LibertyNode second;
-
-    @BeforeAll
-    static void startCluster() {
-        cluster = LibertyCluster.start("wrong-cluster", 2, SETTINGS);
-    }
-
-    @AfterAll
-    static void stopCluster() {
-        cluster.close();
-    }
 
     @BeforeEach
     void prepareSecondPrimary() {
-        cluster.heal();
         String urls = cluster.secondary(1).url() + "," + cluster.secondary(2).url();
         second = LibertyCluster.node(
                 "wrong-cluster",
@@ -54,7 +41,6 @@ class WrongClusterIT {
 
     @Test
     void shouldIgnoreANodeThatIsNotAMember() {
-        LogClient primary = cluster.primary().client();
         assertThat(primary.append("before", 3).status()).isEqualTo(200);
         long epoch = epoch();
 
@@ -89,16 +75,16 @@ class WrongClusterIT {
     void shouldCountOneNodeUnderTwoUrlsOnce() {
         LibertyNode only = LibertyCluster.node("wrong-cluster", "alias", Map.of("APP_MODE", "SECONDARY"));
         String again = only.url().replace("127.0.0.1", "localhost");
-        LibertyNode primary = LibertyCluster.node(
+        LibertyNode misled = LibertyCluster.node(
                 "wrong-cluster",
                 "primary-of-alias",
                 LibertyCluster.with(SETTINGS, Map.of("SECONDARY_URLS", only.url() + "," + again)));
         try (only;
-                primary) {
+                misled) {
             only.launch();
-            primary.launch().awaitReady();
+            misled.launch().awaitReady();
             only.awaitReady();
-            LogClient client = primary.client();
+            LogClient client = misled.client();
             String reason = again + " (not counted: the same node as " + only.url() + ")";
             String other = only.url() + " (not counted: the same node as " + again + ")";
 
