@@ -31,7 +31,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every streamed answer against every reason to give it up: the client gets everything, or sees a failure. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class StreamedAnswersIT {
 
     private static final int TLS_PORT = 18_453;
@@ -159,8 +163,10 @@ class StreamedAnswersIT {
         node.close();
     }
 
+    /** Runs last, because its last reason leaves the node stopped. */
     @ParameterizedTest
     @EnumSource
+    @Order(Order.DEFAULT + 1)
     void shouldSendEverythingOrFail(Reason reason) throws IOException, InterruptedException {
         Download command =
                 started(Download.backupCommand("save", node.url(), "-")).awaitBegin();
