@@ -61,7 +61,7 @@ class ClusterScriptIT {
     }
 
     @Test
-    void shouldKeepTheLogUntilItIsWipedAndRestoreABackup() throws Exception {
+    void shouldKeepTheLogReportItsDamageAndRestoreABackup() throws Exception {
         assertThat(run("up", "0").output()).contains("node1 is ready", "node1 is the primary (epoch ", "curl --json");
         LogClient log = new LogClient("http://127.0.0.1:" + PORT);
         assertThat(log.append("greetings", "hello", 1, 1_000).status()).isEqualTo(200);
@@ -83,6 +83,8 @@ class ClusterScriptIT {
         assertThat(run("up").status()).isZero();
         assertThat(log.messages()).containsExactly("hello");
 
+        assertStartFailsAsSoonAsTheStorageHasFailed(log);
+
         assertThat(run("down").status()).isZero();
         assertThat(run("wipe").status()).isZero();
         assertThat(FILES).isEmptyDirectory();
@@ -95,6 +97,24 @@ class ClusterScriptIT {
         assertThat(log.append("restored", 1).offset()).isEqualTo(1);
         assertThat(log.messages()).containsExactly("hello", "restored");
         assertThat(log.messages("greetings")).containsExactly("hello");
+    }
+
+    /** Damages the first entry of the running node. Without an entry after it, the damage would look like an incomplete write. */
+    private void assertStartFailsAsSoonAsTheStorageHasFailed(LogClient log) throws Exception {
+        assertThat(log.append("intact", 1).status()).isEqualTo(200);
+        assertThat(run("kill", "node1").status()).isZero();
+        BitFlip.in(FILES.resolve("node1/replicated-log/data/00000000000000000000.log"), 40);
+
+        long startedAt = System.nanoTime();
+        Run start = run("start", "node1");
+
+        assertThat(start.status()).isEqualTo(1);
+        assertThat(start.output())
+                .contains("node1 is not ready: its storage has failed", "is damaged at offset 0", "Move ");
+        assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
+                .as("long before the script's time-out")
+                .isLessThan(Duration.ofSeconds(120));
+        assertThat(run("status").output()).containsPattern("node1 .* stopped");
     }
 
     /** With storage in memory, nodes forget their votes when they stop. */
@@ -137,27 +157,6 @@ class ClusterScriptIT {
 
         assertThat(up.status()).isNotZero();
         assertThat(up.output()).contains("replicatedlog.quorum is \"9\"");
-        assertThat(run("status").output()).containsPattern("node1 .* stopped");
-    }
-
-    @Test
-    void shouldFailAsSoonAsTheStorageOfANodeHasFailed() throws Exception {
-        assertThat(run("up", "0").status()).isZero();
-        LogClient primary = new LogClient("http://127.0.0.1:" + PORT);
-        primary.append("a message that will be damaged", 1);
-        primary.append("intact", 1);
-        assertThat(run("kill", "node1").status()).isZero();
-        BitFlip.in(FILES.resolve("node1/replicated-log/data/00000000000000000000.log"), 40);
-
-        long startedAt = System.nanoTime();
-        Run start = run("start", "node1");
-
-        assertThat(start.status()).isEqualTo(1);
-        assertThat(start.output())
-                .contains("node1 is not ready: its storage has failed", "is damaged at offset 0", "Move ");
-        assertThat(Duration.ofNanos(System.nanoTime() - startedAt))
-                .as("long before the script's time-out")
-                .isLessThan(Duration.ofSeconds(120));
         assertThat(run("status").output()).containsPattern("node1 .* stopped");
     }
 
