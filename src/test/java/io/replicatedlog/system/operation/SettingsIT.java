@@ -60,7 +60,7 @@ class SettingsIT {
             assertThat(cluster.primary().client().append(OLD, 2).json().getInt("w"))
                     .isEqualTo(2);
         }
-        cluster.nodes().forEach(LibertyNode::stop);
+        cluster.primary().stop();
         cluster.nodes().forEach(node -> node.configure(NARROW));
         cluster.heal();
         cluster.secondary(1).kill();
