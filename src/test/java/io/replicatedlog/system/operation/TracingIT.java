@@ -107,9 +107,12 @@ class TracingIT {
     void shouldSendOnlySampledTraces() {
         String notSampled = trace(2);
         append(notSampled, "00").join();
-        cluster.secondary(1).kill();
-        cluster.awaitHealth(cluster.secondary(1), "UNHEALTHY"); // implies that there were heartbeats
-        cluster.heal();
+        cluster.secondary(1).freeze();
+        try {
+            cluster.awaitHealth(cluster.secondary(1), "UNHEALTHY"); // implies that there were heartbeats
+        } finally {
+            cluster.heal();
+        }
         String last = trace(3);
         awaitTree(last, append(last, "01").join().offset());
 
