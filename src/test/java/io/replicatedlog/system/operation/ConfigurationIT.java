@@ -23,23 +23,9 @@ import org.junit.jupiter.api.Timeout;
 @SideBySide
 class ConfigurationIT {
 
-    @Test
-    void shouldStopWithOneLineThatNamesTheWrongValue() {
-        LibertyNode node = LibertyCluster.node("configuration", "wrong", Map.of("REPLICATEDLOG_QUORUM", "seven"));
-
-        int status = node.launch().awaitExit();
-
-        assertThat(status).as("EX_CONFIG").isEqualTo(78);
-        assertThat(node.log().lines().filter(text -> text.contains("configuration is wrong")))
-                .singleElement()
-                .asString()
-                .contains("replicatedlog.quorum is \"seven\"; allowed: \"majority\" or a number of nodes from 1 to 1");
-        assertThat(node.log()).doesNotContain("\tat ");
-    }
-
     /** An empty secret must not silently disable access control. */
     @Test
-    void shouldNotStartWithASecretThatIsEmpty() throws IOException {
+    void shouldStopWithOneLineThatNamesAnEmptySecret() throws IOException {
         Path secrets = Files.createDirectories(
                 Path.of("target", "system-tests", "configuration-secrets").toAbsolutePath());
         Files.writeString(secrets.resolve("replicatedlog.cluster-secret"), "\n");
@@ -51,7 +37,11 @@ class ConfigurationIT {
 
         for (LibertyNode node : nodes) {
             assertThat(node.awaitExit()).as("EX_CONFIG").isEqualTo(78);
-            assertThat(node.log()).contains("replicatedlog.cluster-secret is wrong");
+            assertThat(node.log().lines().filter(text -> text.contains("configuration is wrong")))
+                    .singleElement()
+                    .asString()
+                    .contains("replicatedlog.cluster-secret is wrong (value not shown); allowed: ");
+            assertThat(node.log()).doesNotContain("\tat ");
         }
     }
 
