@@ -46,20 +46,6 @@ class ConfigurationIT {
     }
 
     @Test
-    void shouldBeAPrimaryWithoutSecondariesByDefault() {
-        LibertyNode node = LibertyCluster.node("configuration", "nothing", Map.of());
-        try {
-            LogClient primary = node.launch().awaitReady().client();
-
-            assertThat(primary.append("alone", "all").timeless()).isEqualTo("{\"offset\":0,\"w\":1,\"acks\":1}");
-            assertThat(primary.messages()).containsExactly("alone");
-            assertThat(primary.cluster().getString("role")).isEqualTo("PRIMARY");
-        } finally {
-            node.close();
-        }
-    }
-
-    @Test
     void shouldReportAFullLogAndStillServeReads() {
         LibertyNode node = LibertyCluster.node(
                 "configuration",

@@ -164,6 +164,7 @@ class OnlyTheJarIT {
                 .exists();
     }
 
+    /** The example names no other node, so the node is a primary without secondaries. */
     @Test
     void shouldRunTheFirstExampleOfTheSettings() throws Exception {
         install();
@@ -178,6 +179,11 @@ class OnlyTheJarIT {
 
         cook(new Recipe("echo kept | replicated-log append; replicated-log read", "kept"));
         assertThat(output(0)).contains("retentionMs=OptionalLong[604800000]");
+        io.replicatedlog.system.fixture.LogClient primary =
+                new io.replicatedlog.system.fixture.LogClient("http://127.0.0.1:" + PORT);
+        assertThat(primary.append("alone", "all").timeless()).isEqualTo("{\"offset\":1,\"w\":1,\"acks\":1}");
+        assertThat(primary.messages()).containsExactly("kept", "alone");
+        assertThat(primary.cluster().getString("role")).isEqualTo("PRIMARY");
     }
 
     @Test
