@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -23,8 +24,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
         name = "replicated-log",
         description = "Runs a node of the replicated log, or one of these commands.",
         synopsisSubcommandLabel = "[COMMAND]",
-        footer = "%nWithout arguments: runs a node, with the settings in the environment.",
-        subcommands = {
+        footer = "%nWithout arguments: runs a node, with the settings in the environment.")
+final class Program {
+
+    private static final List<Class<?>> COMMANDS = List.of(
             InitCluster.class,
             IssueToken.class,
             AppendLines.class,
@@ -43,9 +46,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             CopyBackup.class,
             SalvageDirectory.class,
             Audit.class,
-            PrintCompletion.class
-        })
-final class Program {
+            PrintCompletion.class);
 
     private static final int FAILED = 1;
     private static final int MISUSED = 2;
@@ -84,7 +85,7 @@ final class Program {
                 return show(shell, Main.version()); // without the time that the parser needs to start
             }
             StringWriter help = new StringWriter();
-            int status = parser(shell).setOut(new PrintWriter(help)).execute(arguments);
+            int status = parser(shell, arguments).setOut(new PrintWriter(help)).execute(arguments);
             return help.toString().isEmpty()
                     ? status
                     : show(shell, help.toString().stripTrailing());
@@ -95,10 +96,11 @@ final class Program {
         }
     }
 
-    static CommandLine parser(Shell shell) {
+    static CommandLine parser(Shell shell, String... arguments) {
         Libraries.LOG.setUseParentHandlers(false);
-        CommandLine program = new CommandLine(new Program(), factory(shell))
-                .setExpandAtFiles(false)
+        CommandLine program = new CommandLine(new Program(), factory(shell));
+        commands(arguments).forEach(program::addSubcommand);
+        program.setExpandAtFiles(false)
                 .registerConverter(OffsetDateTime.class, Program::time)
                 .registerConverter(Path.class, FileNames::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
@@ -106,6 +108,17 @@ final class Program {
                 .setExecutionExceptionHandler((failure, command, parsed) -> failed(shell, failure));
         program.getCommandSpec().version(Main.version());
         return program;
+    }
+
+    /** Only the command that the arguments name, because each one delays the start. The help and the completion list all. */
+    private static List<Class<?>> commands(String... arguments) {
+        return COMMANDS.stream()
+                .filter(type -> type != PrintCompletion.class
+                        && arguments.length > 0
+                        && type.getAnnotation(Command.class).name().equals(arguments[0]))
+                .findFirst()
+                .<List<Class<?>>>map(List::of)
+                .orElse(COMMANDS);
     }
 
     private static int show(Shell shell, String text) {

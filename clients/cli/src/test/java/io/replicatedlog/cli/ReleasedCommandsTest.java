@@ -10,8 +10,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import picocli.CommandLine;
-import picocli.CommandLine.IFactory;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -20,25 +18,13 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 /** Every command line of a release is still accepted; {@code src/test/released/README.md} describes the lists. */
 class ReleasedCommandsTest {
 
-    /** No command runs, so none needs a shell. */
-    private static final IFactory WITHOUT_SHELL = new IFactory() {
-        @Override
-        public <T> T create(Class<T> type) throws Exception {
-            try {
-                return type.getDeclaredConstructor(Shell.class).newInstance(new Object[] {null});
-            } catch (NoSuchMethodException e) {
-                return CommandLine.defaultFactory().create(type);
-            }
-        }
-    };
-
     private final Set<String> accepted = new TreeSet<>();
     private final Set<String> required = new TreeSet<>();
 
     @ParameterizedTest
     @ValueSource(strings = "0b6fb25")
     void shouldStillHaveEveryCommandAndOptionAndRequireNoMore(String release) throws IOException {
-        describe("replicated-log", new CommandLine(Program.class, WITHOUT_SHELL).getCommandSpec());
+        describe("replicated-log", Program.parser(null).getCommandSpec());
         Path list = Path.of("../../src/test/released", release, "lists/jar-commands.txt");
         if (release.equals(System.getProperty("released.write"))) {
             Files.write(
