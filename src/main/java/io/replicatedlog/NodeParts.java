@@ -111,7 +111,7 @@ class NodeParts {
     @Produces
     @Singleton
     LinearizableReads reads() {
-        return node.reads();
+        return node.linearizableReads();
     }
 
     @Produces

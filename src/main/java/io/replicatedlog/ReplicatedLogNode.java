@@ -28,12 +28,9 @@ import io.replicatedlog.primary.ReplicationProgress;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Peer;
-import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
-import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogReads;
 import io.replicatedlog.reading.ReadLevel;
-import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.ReadableEnd;
 import io.replicatedlog.reading.ReplacedLogDetector;
 import io.replicatedlog.reading.ShownRecords;
@@ -60,10 +57,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -76,7 +70,7 @@ import java.util.stream.Stream;
  *                                    └───────► replication ─► the other nodes
  * as a secondary:    batches ─► replica ─► storage
  * elections:         vote requests ─► replica, leadership ─► the other nodes
- * clients that read: read(), follow() ─► the whole log, or a stream ─► storage
+ * clients that read: logReads() ─► the whole log, or a stream ─► storage
  * </pre>
  *
  * <p>Each part is thread-safe by itself. Time, threads, randomness, the disk and the other nodes are given to the constructor: the
@@ -102,7 +96,7 @@ public final class ReplicatedLogNode {
     private final AppendIntake intake;
     private final Leadership leadership;
     private final MemberReadiness readiness;
-    private final LinearizableReads reads;
+    private final LinearizableReads linearizableReads;
     private final LogReads logReads;
     private final Optional<Retention> retention;
     private final Runtime runtime;
@@ -272,7 +266,7 @@ public final class ReplicatedLogNode {
 
         leadership = newLeadership(identity, liveness, connections);
         readiness = new MemberReadiness(leadership, replica, storage.identity(), storage::failure);
-        reads = new LinearizableReads(
+        linearizableReads = new LinearizableReads(
                 self,
                 config.requestTimeoutMs(),
                 leadership::primary,
@@ -520,18 +514,9 @@ public final class ReplicatedLogNode {
         return intake;
     }
 
-    /**
-     * Reads {@link #wholeLog} or one of the {@link #streams}, as {@link LogReads#read}. A linearizable read first waits
-     * for {@link #reads}.
-     */
-    public CompletionStage<Excerpt> read(
-            EntrySource source, ReadRequest request, Executor executor, Consumer<CompletableFuture<Void>> whenWaiting) {
-        return logReads.read(source, request, executor, whenWaiting);
-    }
-
-    /** Follows {@link #wholeLog} or one of the {@link #streams}; {@code from} is as in {@link ReadRequest}. */
-    public Cursor follow(EntrySource source, long from) {
-        return logReads.follow(source, from);
+    /** Reads and follows {@link #wholeLog} or one of the {@link #streams}. */
+    public LogReads logReads() {
+        return logReads;
     }
 
     /** All entries that a level shows. */
@@ -607,7 +592,7 @@ public final class ReplicatedLogNode {
         return ids;
     }
 
-    /** The heartbeats that the primary sends. */
+    /** The primary's health checks of its secondaries. */
     public Heartbeats heartbeats() {
         return heartbeats;
     }
@@ -638,7 +623,7 @@ public final class ReplicatedLogNode {
     }
 
     /** Reads that show everything that was committed before them. */
-    public LinearizableReads reads() {
-        return reads;
+    public LinearizableReads linearizableReads() {
+        return linearizableReads;
     }
 }

@@ -79,9 +79,6 @@ public class ReplicationBean {
     /** The members for which {@link #openClients} has run. */
     private final Set<Member> opened = ConcurrentHashMap.newKeySet();
 
-    /** The {@link #executor}, asked again while it has no thread. */
-    private Executor replicators;
-
     private PeerConnections peers;
     private HeartbeatClients heartbeats;
     private DataDirectory directory;
@@ -89,7 +86,8 @@ public class ReplicationBean {
 
     @PostConstruct
     void build() {
-        replicators = threads.neverRefusing(executor);
+        // Each secondary has its own tasks, so a slow one delays no other.
+        Executor replicators = threads.neverRefusing(executor);
         peers = new PeerConnections(config);
         heartbeats = new HeartbeatClients(config);
         directory = new DataDirectory(config, threads, peers::peer);
@@ -100,7 +98,7 @@ public class ReplicationBean {
                 stores(),
                 connections(),
                 new ReplicatedLogNode.Runtime(
-                        new ReplicatedLogNode.Threads(this::replicate, threads, threads, threads.answers()),
+                        new ReplicatedLogNode.Threads(replicators, threads, threads, threads.answers()),
                         threads,
                         Clock.SYSTEM,
                         new Random(), // thread-safe, unlike the default generator
@@ -110,11 +108,6 @@ public class ReplicationBean {
                         RETENTION_MS),
                 tracing,
                 listener());
-    }
-
-    /** Submits the next call to one secondary. Each secondary has at most one task, so a slow one delays no other. */
-    private void replicate(Runnable call) {
-        replicators.execute(call);
     }
 
     private ReplicatedLogNode.Stores stores() {

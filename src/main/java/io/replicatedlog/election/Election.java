@@ -181,11 +181,11 @@ final class Election {
         if (decision instanceof VoteTally.Wait wait) {
             listener.waiting(wait.why());
         } else if (decision instanceof VoteTally.Win win) {
-            run(() -> prepare(win));
+            run(() -> takeOverThenWin(win));
         }
     }
 
-    private void prepare(VoteTally.Win decision) {
+    private void takeOverThenWin(VoteTally.Win decision) {
         tally.oldCopyEvidence()
                 .ifPresent(why -> LOG.warning("This node's storage is an old copy: " + why
                         + ". Missing entries are copied from other members"));

@@ -233,8 +233,10 @@ public final class Leadership implements Replica.Listener {
     }
 
     /**
-     * Carries out a decision of the rules. The usual order is StartPreVote, RequestPreVotes, StartElection, and then
-     * ContinueElection at each tick, until the election has ended.
+     * Carries out a decision of the rules. The usual order is StartPreVote, RequestPreVotes and StartElection. From
+     * there the votes drive the {@link Election}: it decides, takes over the furthest log, and wins. Then
+     * {@link #electionEnded} starts the epoch, and {@link Replication} reports {@link #onEstablished}. ContinueElection
+     * asks again those who have not answered, and gives up an election without hope.
      */
     private void run(Step step) {
         if (step instanceof StartPreVote start) {
@@ -258,6 +260,7 @@ public final class Leadership implements Replica.Listener {
 
     // --- as a secondary
 
+    /** Every batch that the {@link Replica} accepts is a heartbeat of its primary. */
     @Override
     public void follows(Batch batch) {
         if (batch.members().isPresent()) {

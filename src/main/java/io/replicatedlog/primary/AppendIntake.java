@@ -36,14 +36,14 @@ public record AppendIntake(
      *
      * @throws RequestRefusedException if the log is read-only; nothing was stored
      */
-    public <T> T take(Function<Request, T> appends) {
+    public <T> T take(Function<Appender, T> appends) {
         // Check that the log is writable.
         readOnlyMode.reason().ifPresent(reason -> {
             throw new RequestRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
 
-        // For each append: check, append and register the waiter, under the monitor of the PrimaryLog.
-        T accepted = appends.apply(new Request(clock.nowMs()));
+        // The caller passes each append to the Appender. PrimaryLog checks and writes it, and registers the waiter.
+        T accepted = appends.apply(new Appender(clock.nowMs()));
 
         // Send to the secondaries and force the disk, in parallel. This happens once, so that the appends of a request
         // can share one batch and one force.
@@ -63,7 +63,7 @@ public record AppendIntake(
      *
      * <p>Not thread-safe.
      */
-    public final class Request {
+    public final class Appender {
 
         /** All time-outs count from this time, on the monotonic clock. */
         private final long startMs;
@@ -74,12 +74,12 @@ public record AppendIntake(
         /** Set once an append has failed that the client will repeat. */
         private boolean isStopped;
 
-        private Request(long startMs) {
+        private Appender(long startMs) {
             this.startMs = startMs;
         }
 
         /**
-         * Accepts the next append. {@link PrimaryLog#append(Append, long)} lists the refusals.
+         * Accepts the next append. {@link PrimaryLog#append(Append, long, Optional)} lists the refusals.
          *
          * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
          * @throws RequestRefusedException also if an earlier append must be repeated first

@@ -148,6 +148,7 @@ public final class PrimaryLog {
      * was met then. The caller wakes the disk and the replicators; see {@link AppendIntake#take}.
      *
      * @param deadlineMs when to stop waiting, on the clock of {@link PendingAppends#expire}
+     * @param only the epoch in which the append must be accepted; empty for any
      * @return the append, with the outcome of the last of the entries
      * @throws RequestRefusedException if too many appends are waiting, no epoch is established, this log is closed, the
      *     key was used for other messages or may have been forgotten, or the keys of earlier epochs have not been read
@@ -159,12 +160,7 @@ public final class PrimaryLog {
      * @throws io.replicatedlog.log.StorageException if the storage has failed; its message says whether entries may be
      *     stored
      */
-    public Append.Accepted append(Append append, long deadlineMs) {
-        return append(append, deadlineMs, Optional.empty());
-    }
-
-    /** @param only the epoch in which the append must be accepted; empty for any */
-    Append.Accepted append(Append append, long deadlineMs, Optional<Epoch> only) {
+    public Append.Accepted append(Append append, long deadlineMs, Optional<Epoch> only) {
         if (!append.key().isEmpty()) {
             keys.prepare(append.key());
         }

@@ -35,8 +35,9 @@ import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 
 /**
- * Replicates the primary's log with one {@link SecondaryReplicator} for each secondary. After each answer it records
- * the acknowledgement, wakes the readers, establishes the epoch if possible, and checks the quorum, in this order.
+ * Replicates the primary's log with one {@link SecondaryReplicator} for each secondary. A replicator passes each
+ * acknowledgement to the {@link PrimaryLog}. This class then wakes the readers, establishes the epoch if possible, and
+ * checks the quorum, in this order.
  *
  * <p>Thread-safe. The monitor is held only while the quorum is checked or replicators are replaced.
  */
@@ -69,7 +70,7 @@ public final class Replication implements SecondaryReplicator.Listener {
      * @param self the address of this node
      * @param ids of the nodes that answer
      * @param moved run when readers may see more entries
-     * @param established called when the epoch is established
+     * @param established tells {@code Leadership.onEstablished} and the node's readiness that the epoch is established
      * @param fenced called when a higher epoch has ended this one
      */
     public record Node(

@@ -125,8 +125,8 @@ public final class ReplicationProgress {
         if (next < end) {
             return claim(nowMs, new Call(next, limits.maxEntries(), size.bytes()));
         }
-        boolean isProbed = wantedRound > calledRound || nowMs - lastAnswerMs >= limits.idleProbeMs();
-        return isProbed ? claim(nowMs, new Call(end, 0, 0)) : Optional.empty();
+        boolean isHeartbeatDue = wantedRound > calledRound || nowMs - lastAnswerMs >= limits.idleProbeMs();
+        return isHeartbeatDue ? claim(nowMs, new Call(end, 0, 0)) : Optional.empty();
     }
 
     /** A call without entries, which reserves nothing; empty unless the secondary has the whole log, and no call runs. */

@@ -251,7 +251,8 @@ public final class SecondaryReplicator {
         told.set(batch.committed());
         long startNs = services.clock().nanoTime();
         Failure.staged(() -> services.traces()
-                        .replicate(log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
+                        .inReplicationSpan(
+                                log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
                 .whenComplete((acknowledgement, failure) -> {
                     if (failure == null && count > 0) {
                         meters.acknowledged(count, services.clock().nanoTime() - startNs);

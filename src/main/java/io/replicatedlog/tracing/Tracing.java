@@ -72,7 +72,7 @@ public class Tracing {
      * @param first the offset of the first entry
      * @param count the number of entries
      */
-    public <T> T replicate(List<SpanContext> appends, long first, int count, Supplier<T> call) {
+    public <T> T inReplicationSpan(List<SpanContext> appends, long first, int count, Supplier<T> call) {
         if (appends.isEmpty()) {
             return untraced(call);
         }

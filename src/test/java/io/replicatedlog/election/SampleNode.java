@@ -354,7 +354,8 @@ final class SampleNode {
         CompletionStage<Outcome> outcome = primaryLog
                 .append(
                         new Append("", List.of(message.getBytes(UTF_8)), new WriteQuorum(w), OptionalLong.empty()),
-                        Long.MAX_VALUE)
+                        Long.MAX_VALUE,
+                        Optional.empty())
                 .outcome();
         primaryLog.force();
         return outcome.toCompletableFuture();

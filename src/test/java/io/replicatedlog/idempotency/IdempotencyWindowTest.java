@@ -10,6 +10,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.SamplePrimary;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,7 +164,7 @@ class IdempotencyWindowTest {
 
     private long timestamp(String key) {
         return node.primary
-                .append(keyed(key, 1, "message of " + key), Long.MAX_VALUE)
+                .append(keyed(key, 1, "message of " + key), Long.MAX_VALUE, Optional.empty())
                 .timestamp();
     }
 

@@ -31,6 +31,7 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A new primary accepts appends before it has read the used idempotency keys. */
@@ -93,7 +94,7 @@ class KeyReaderTest {
 
     /** @return the offset of the entry */
     private long append(String key) {
-        return primary.append(keyed(key, 1, "message"), Long.MAX_VALUE)
+        return primary.append(keyed(key, 1, "message"), Long.MAX_VALUE, Optional.empty())
                 .outcome()
                 .toCompletableFuture()
                 .join()
@@ -130,7 +131,7 @@ class KeyReaderTest {
 
         assertThat(catchThrowableOfType(
                                 RequestRefusedException.class,
-                                () -> primary.append(keyed("key0", 1, "another"), Long.MAX_VALUE))
+                                () -> primary.append(keyed("key0", 1, "another"), Long.MAX_VALUE, Optional.empty()))
                         .reason())
                 .isEqualTo(Reason.KEY_REUSED);
     }

@@ -10,6 +10,7 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -88,7 +89,8 @@ class AppendDeadlinesTest {
     }
 
     private CompletableFuture<Outcome> append(int w, int timeoutMs) {
-        Append.Accepted accepted = node.primary.append(keyed("", w, "a"), node.time.nowMs() + timeoutMs);
+        Append.Accepted accepted =
+                node.primary.append(keyed("", w, "a"), node.time.nowMs() + timeoutMs, Optional.empty());
         deadlines.schedule();
         return accepted.outcome().toCompletableFuture();
     }

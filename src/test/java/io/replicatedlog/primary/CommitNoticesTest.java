@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,7 +69,7 @@ class CommitNoticesTest extends SampleReplication {
     }
 
     private void append() {
-        node.primary.append(Append.of(List.of("m".getBytes(UTF_8)), new WriteQuorum(1)), LONG_MS);
+        node.primary.append(Append.of(List.of("m".getBytes(UTF_8)), new WriteQuorum(1)), LONG_MS, Optional.empty());
         replication.appended();
         executor.run();
     }

@@ -14,6 +14,7 @@ import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.streams.SampleStreams;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
@@ -96,7 +97,7 @@ public class IdempotencyLinearizabilityTest {
     private String append(String key, String message, OptionalLong end) {
         Append append = new Append(key, List.of(message.getBytes(UTF_8)), new WriteQuorum(1), end);
         try {
-            return String.valueOf(primary.append(append, Long.MAX_VALUE)
+            return String.valueOf(primary.append(append, Long.MAX_VALUE, Optional.empty())
                     .outcome()
                     .toCompletableFuture()
                     .join()

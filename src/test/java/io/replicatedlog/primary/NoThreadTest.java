@@ -13,6 +13,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RefusingExecutor;
 import io.replicatedlog.runtime.RefusingExecutor.Refusal;
 import io.replicatedlog.runtime.Scheduler;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +64,8 @@ class NoThreadTest {
     }
 
     private static CompletableFuture<Outcome> append(SamplePrimary node, AppendDeadlines deadlines, int timeoutMs) {
-        Append.Accepted accepted = node.primary.append(keyed("", 3, "a"), node.time.nowMs() + timeoutMs);
+        Append.Accepted accepted =
+                node.primary.append(keyed("", 3, "a"), node.time.nowMs() + timeoutMs, Optional.empty());
         deadlines.schedule();
         return accepted.outcome().toCompletableFuture();
     }

@@ -21,6 +21,7 @@ import io.replicatedlog.streams.SampleStreams;
 import io.replicatedlog.tracing.Tracing;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.UUID;
@@ -137,7 +138,7 @@ public final class SamplePrimary {
     }
 
     public CompletableFuture<Outcome> append(Append append, long deadlineMs) {
-        return primary.append(append, deadlineMs).outcome().toCompletableFuture();
+        return primary.append(append, deadlineMs, Optional.empty()).outcome().toCompletableFuture();
     }
 
     /** @param secondary its number, from 1 */

@@ -144,7 +144,7 @@ final class AppendingClient {
     }
 
     /** Starts a request with two appends whose condition cannot hold. */
-    private void checkRefusalSparesTheOthers(AppendIntake.Request taken) {
+    private void checkRefusalSparesTheOthers(AppendIntake.Appender taken) {
         Append hopeless = new Append("", List.of(new byte[1]), new WriteQuorum(1), OptionalLong.of(Long.MAX_VALUE));
         Throwable first = catchThrowable(() -> taken.append(hopeless, OptionalInt.empty()));
         Throwable second = catchThrowable(() -> taken.append(hopeless, OptionalInt.empty()));
@@ -163,7 +163,7 @@ final class AppendingClient {
                 .isSorted();
     }
 
-    private void append(Node node, Attempt attempt, AppendIntake.Request taken) {
+    private void append(Node node, Attempt attempt, AppendIntake.Appender taken) {
         if (attempt.w.nodes() > members(node).orElse(Integer.MAX_VALUE)) {
             attempt.refused(); // the REST API refuses such a write concern
             return;

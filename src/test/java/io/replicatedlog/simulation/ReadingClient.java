@@ -30,7 +30,7 @@ final class ReadingClient {
     private void read(Node node, Runnable refused) {
         node.machine.execute(node.machine.incarnation(), () -> {
             LongConsumer check = run.invariants.startRead(node);
-            node.process().reads().await().whenComplete((nothing, failure) -> {
+            node.process().linearizableReads().await().whenComplete((nothing, failure) -> {
                 if (failure == null) {
                     check.accept(node.process().readers().end(ReadLevel.COMMITTED));
                     node.observe();

@@ -116,7 +116,7 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<ReadIndex> readIndex() {
-        return wire.call(() -> called.process().reads().index(), false);
+        return wire.call(() -> called.process().linearizableReads().index(), false);
     }
 
     @Override

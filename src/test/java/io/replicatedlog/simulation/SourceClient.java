@@ -64,7 +64,7 @@ final class SourceClient {
             isConnected = node.isUp();
             connection++;
             invariants.connected(node);
-            later(follows ? () -> follow(node.process().follow(source(), invariants.next())) : this::read);
+            later(follows ? () -> follow(node.process().logReads().follow(source(), invariants.next())) : this::read);
         }
         run.time.after(RECONNECT_MS, this::stayConnected);
     }
@@ -125,7 +125,7 @@ final class SourceClient {
                 new ReadRequest(invariants.next(), limit, run.random.nextBoolean(), waitMs(), TimeRange.ALL);
         Optional<UUID> logId = node.process().primaryLog().logId();
         CompletableFuture.completedFuture(request)
-                .thenCompose(now -> node.process().read(source(), request, node.machine, wait -> {}))
+                .thenCompose(now -> node.process().logReads().read(source(), request, node.machine, wait -> {}))
                 .thenAccept(excerpt -> {
                     if (node.process().primaryLog().logId().equals(logId)) { // as Log-Id refuses the answer otherwise
                         check(excerpt, limit);

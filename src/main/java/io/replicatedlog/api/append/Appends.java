@@ -117,8 +117,8 @@ public class Appends {
     }
 
     /**
-     * Stores the appends if this node is the primary, and forwards them otherwise. During a fail-over, the node that the
-     * client has called holds them.
+     * Stores the appends if this node is the primary, and forwards them otherwise. The node that the client has called
+     * does that through {@link HeldAppends}, which calls {@link #storeOrForward} at once, and again after a fail-over.
      *
      * @return never completes exceptionally
      */
@@ -168,7 +168,7 @@ public class Appends {
         // Write the entries, on this thread. The intake then starts their replication and forces the disk.
         List<Append.Accepted> accepted = new ArrayList<>();
         List<CompletableFuture<AppendResult>> results =
-                node.intake().take(intake -> appendAll(items, sender, nodes, intake, accepted));
+                node.intake().take(appender -> appendAll(items, sender, nodes, appender, accepted));
 
         // Wait until enough nodes hold each append, or until the client disconnects.
         CompletableFuture<AppendResult> result =
@@ -182,11 +182,15 @@ public class Appends {
 
     /** @param accepted receives the appends that the log has accepted */
     private List<CompletableFuture<AppendResult>> appendAll(
-            List<Item> items, Sender sender, int nodes, AppendIntake.Request intake, List<Append.Accepted> accepted) {
+            List<Item> items,
+            Sender sender,
+            int nodes,
+            AppendIntake.Appender appender,
+            List<Append.Accepted> accepted) {
         List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
         for (Item item : items) {
             CompletionStage<AppendResult> result =
-                    Failure.staged(() -> appendItem(item, sender, nodes, intake, accepted));
+                    Failure.staged(() -> appendItem(item, sender, nodes, appender, accepted));
             results.add(result.exceptionally(
                             failure -> failed(failure, sender.permit().rights()))
                     .toCompletableFuture());
@@ -213,13 +217,14 @@ public class Appends {
     }
 
     private CompletionStage<AppendResult> appendItem(
-            Item item, Sender sender, int nodes, AppendIntake.Request intake, List<Append.Accepted> accepted) {
+            Item item, Sender sender, int nodes, AppendIntake.Appender appender, List<Append.Accepted> accepted) {
         if (item.isRefused()) {
             throw item.refusal();
         }
         AppendRequest request = item.request();
         long startNs = System.nanoTime();
-        Append.Accepted one = intake.append(request.append(request.quorum(config, nodes), sender), request.timeoutMs());
+        Append.Accepted one =
+                appender.append(request.append(request.quorum(config, nodes), sender), request.timeoutMs());
         accepted.add(one);
         int count = request.messages().size();
         boolean isBulk = request.isBulk();

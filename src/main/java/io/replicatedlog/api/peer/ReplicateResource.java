@@ -64,13 +64,14 @@ public class ReplicateResource {
     private CertificateWatch certificate;
 
     @Inject
-    private ReplicationBlock block;
+    private ReplicationBlock testingBlock;
 
     @POST
     @Path("/replicate")
     @Consumes(Batch.MEDIA_TYPE)
     public CompletionStage<Response> batch(InputStream body) throws IOException {
-        return block.pass(() -> bodies.readRecords(body, ReplicateResource::batch)
+        return testingBlock
+                .pass(() -> bodies.readRecords(body, ReplicateResource::batch)
                         .thenApply(batch -> acknowledge(replica.receive(batch))))
                 .exceptionally(ProblemMapper::answer);
     }
@@ -87,8 +88,8 @@ public class ReplicateResource {
     @Path("/replicate")
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> entries(InputStream body) throws IOException {
-        return block.pass(() -> bodies.readCall(
-                                body, bytes -> ReplicateRequest.parse(bytes, NodeConfig.MAX_MESSAGE_BYTES))
+        return testingBlock
+                .pass(() -> bodies.readCall(body, bytes -> ReplicateRequest.parse(bytes, NodeConfig.MAX_MESSAGE_BYTES))
                         .thenApply(this::entries))
                 .exceptionally(ProblemMapper::answer);
     }

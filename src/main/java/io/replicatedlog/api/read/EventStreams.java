@@ -48,7 +48,7 @@ class EventStreams {
      * Sends the entries of a source until the client's token expires or is revoked.
      *
      * @param suspended completed when the stream ends
-     * @param from as for {@link ReplicatedLogNode#follow}
+     * @param from as for {@link io.replicatedlog.reading.LogReads#follow}
      * @throws io.replicatedlog.reading.TooManyReadersException if the limit of open streams is reached
      */
     void open(HttpServletRequest suspended, EntrySource source, long from, ReadParameters given) throws IOException {
@@ -59,7 +59,8 @@ class EventStreams {
                     ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
         }
         boolean asJson = given.asJson();
-        Cursor cursor = node.follow(source, given.times().from(node.storage().log(), from, source.end()));
+        Cursor cursor =
+                node.logReads().follow(source, given.times().from(node.storage().log(), from, source.end()));
         AsyncContext request = suspended.getAsyncContext();
         Transfer transfer = Transfer.of(suspended);
         ServletResponse response = request.getResponse();

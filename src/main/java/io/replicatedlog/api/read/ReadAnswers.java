@@ -71,16 +71,18 @@ class ReadAnswers {
                 request,
                 suspended,
                 awaitLevel(given.level()),
-                () -> node.read(source, read, threads::writeToReader, watch).thenApply(excerpt -> {
-                    checkLogId.run();
-                    return format.response(excerpt, asJson);
-                }));
+                () -> node.logReads()
+                        .read(source, read, threads::writeToReader, watch)
+                        .thenApply(excerpt -> {
+                            checkLogId.run();
+                            return format.response(excerpt, asJson);
+                        }));
     }
 
     /** Completes when this node may answer a read of this level. */
     CompletionStage<Void> awaitLevel(String level) {
         return Query.isLinearizable(level)
-                ? shutdown.unlessStopped(node.reads().await())
+                ? shutdown.unlessStopped(node.linearizableReads().await())
                 : CompletableFuture.completedFuture(null);
     }
 
