@@ -28,6 +28,8 @@
     <source.folder>none</source.folder>
     <maven.compiler.release>17</maven.compiler.release>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- The bill of materials has eight hashes of each library, which take half a minute for RocksDB. -->
+    <cyclonedx.skip>true</cyclonedx.skip>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -52,10 +54,12 @@
     <!-- Tests. The profile "exhaustive" runs all of them. -->
     <excluded.groups>exhaustive</excluded.groups>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
-    <simulation.seeds>10</simulation.seeds>
+    <!-- Seeds for each kind of simulation. The smaller random tests of the client run a multiple. -->
+    <simulation.seeds>3</simulation.seeds>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
-         Each mutant has its own copy of the classes, which would fill the default cache of compiled code. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC</argLine>
+         Each mutant has its own copy of the classes, which would fill the default cache of compiled code.
+         Without "nodelay", the JDK's HTTP server takes 40 ms for each answer of a stub. -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC -Dsun.net.httpserver.nodelay=true</argLine>
     <!-- Benchmarks need the optimizing compiler. -->
     <integration.options/>
     <junit.version>5.14.4</junit.version>
@@ -226,6 +230,9 @@
               <include>**/*Test.java</include>
             </includes>
             <excludedGroups>${excluded.groups}</excludedGroups>
+            <systemPropertyVariables>
+              <simulation.seeds>${simulation.seeds}</simulation.seeds>
+            </systemPropertyVariables>
             <!-- Tests cause failures on purpose. What the code logs about them goes to target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
           </configuration>
@@ -326,6 +333,7 @@
       <id>exhaustive</id>
       <properties>
         <excluded.groups/>
+        <cyclonedx.skip>false</cyclonedx.skip>
         <integration.tests>**/*IT.java</integration.tests>
         <simulation.seeds>20</simulation.seeds>
         <integration.options>-XX:TieredStopAtLevel=1</integration.options>
@@ -334,6 +342,9 @@
     <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->
     <profile>
       <id>release</id>
+      <properties>
+        <cyclonedx.skip>false</cyclonedx.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>

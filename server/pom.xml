@@ -375,6 +375,7 @@
               <goal>run</goal>
             </goals>
             <configuration>
+              <skip>${cyclonedx.skip}</skip>
               <target>
                 <xslt in="${project.build.directory}/bom.xml" out="${project.build.directory}/replicated-log.cdx.xml"
                       style="${source.folder}/main/sbom/features.xsl" force="true">
@@ -432,9 +433,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <workingDirectory>${project.parent.basedir}</workingDirectory>
-          <systemPropertyVariables>
-            <simulation.seeds>${simulation.seeds}</simulation.seeds>
-          </systemPropertyVariables>
           <!-- Lincheck extends the boot class path, about which a JVM that shares classes prints a warning. -->
           <argLine>-Xshare:off @{argLine}</argLine>
           <!-- The package of the longest, the simulation, comes early. -->
@@ -446,7 +444,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <workingDirectory>${project.parent.basedir}</workingDirectory>
-          <argLine>${integration.options} -Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
+          <argLine>${integration.options} -Dsun.net.httpserver.nodelay=true -Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
           <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
           <skipTests>${skipTests}</skipTests>
           <includes>

@@ -9,6 +9,8 @@
       <property name="httpPort">18080</property>
       <!-- The lines of the server are in target/liberty/wlp/usr/servers/wiring/logs. -->
       <property name="outputToConsole">false</property>
+      <!-- The server lives for seconds, so optimizing its code would only cost time. -->
+      <property name="javaVmArguments">-XX:TieredStopAtLevel=1</property>
       <property name="testProtocol">rest</property>
       <property name="serverStartTimeout">120</property>
       <property name="appDeployTimeout">120</property>

@@ -22,6 +22,7 @@
 
   <httpEndpoint id="defaultHttpEndpoint" host="localhost" httpPort="18080" httpsPort="-1"/>
   <ltpa keysPassword="unused"/>
+  <cdi enableImplicitBeanArchives="false"/>
   <!-- Arquillian deletes the WAR before the application stops, and the stop loads classes. -->
   <applicationManager autoExpand="true"/>
   <applicationMonitor updateTrigger="mbean"/>

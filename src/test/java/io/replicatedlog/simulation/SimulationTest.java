@@ -17,13 +17,18 @@ class SimulationTest {
     /** The number of seeds for each kind; {@code -Pexhaustive} sets a higher one. */
     static final int SEEDS = Integer.getInteger("simulation.seeds", 30);
 
+    private static final int SEEDS_UNTIL_READ = 20;
+
     @ParameterizedTest
     @EnumSource
     void shouldKeepAllGuarantees(Kind kind) {
         List<Simulation.Report> reports = new ArrayList<>();
-        // Damage keeps these clusters from reading most of the time, so ten seeds may read no entry.
-        int seeds = kind == Kind.ERASED_ROT ? Math.max(20, SEEDS) : SEEDS;
-        Seeds.each(seeds, random -> reports.add(Simulation.run(kind, random)));
+        // Faults keep some clusters from reading at all, so a few seeds may not be enough.
+        Seeds.each(Math.max(SEEDS_UNTIL_READ, SEEDS), random -> {
+            if (reports.size() < Integer.getInteger("seeds", SEEDS) || !haveRead(reports)) {
+                reports.add(Simulation.run(kind, random));
+            }
+        });
 
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(report -> report.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum)));
@@ -40,6 +45,10 @@ class SimulationTest {
         assertThat(acknowledged).isPositive();
         assertThat(reads).isPositive();
         assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
+    }
+
+    private static boolean haveRead(List<Simulation.Report> reports) {
+        return sum(reports, Simulation.Report::reads) > 0 && sum(reports, Simulation.Report::entriesRead) > 0;
     }
 
     private static long sum(List<Simulation.Report> reports, ToLongFunction<Simulation.Report> count) {

@@ -53,7 +53,7 @@ class AppendsThroughFaultsTest {
     private int sharedRequests;
 
     static IntStream seeds() {
-        return IntStream.range(0, 200);
+        return IntStream.range(0, 10 * Integer.getInteger("simulation.seeds", 20));
     }
 
     @ParameterizedTest

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +97,7 @@ class SealerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("exhaustive")
     void shouldLeaveValidEvidenceAndContinueAfterAFailureAtAnyStep(boolean isKill) throws IOException {
         Set<Long> sizes = new HashSet<>();
         Throwable failure;

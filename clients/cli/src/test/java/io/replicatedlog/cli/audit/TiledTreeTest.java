@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,6 +61,7 @@ class TiledTreeTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void shouldHaveTheRootsAndProofsOfTheDefinitionAtEverySize() throws Exception {
         TreeMap<Long, byte[]> roots = new TreeMap<>();
         LongStream.of(1, 2, 3, 255, 256, 257, 512, 65_535, 65_536, 65_537, 70_000)
