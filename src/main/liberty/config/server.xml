@@ -53,7 +53,7 @@
   <channelfw chainQuiesceTimeout="10s"/>
   <webContainer servletDestroyWaitTime="1"/>
   <!-- The application adds threads while these are blocked: ElasticPool. -->
-  <executor coreThreads="16" maxThreads="16"/>
+  <executor coreThreads="8" maxThreads="8"/>
   <variable name="HTTP_MAX_CONNECTIONS" defaultValue="25000"/>
   <tcpOptions id="defaultTCPOptions" maxOpenConnections="${HTTP_MAX_CONNECTIONS}"/>
 

@@ -35,8 +35,11 @@ public class NodeThreads implements Executor, Scheduler {
 
     private static final Logger LOG = Logger.getLogger(NodeThreads.class.getName());
 
-    /** Enough threads that a few blocked ones cause no delay. {@code server.xml} starts the server with as many. */
-    private static final int FEW = 16;
+    /**
+     * The least number of the server's threads, with which {@code server.xml} starts. Calls and forces block a few of them.
+     * More threads would only take turns on the processors.
+     */
+    private static final int FEW = 8;
 
     /** The limit of each pool. A slow sender or reader blocks one thread. */
     private static final int MAX_THREADS = 2_000;
@@ -74,7 +77,8 @@ public class NodeThreads implements Executor, Scheduler {
         timer.prestartCoreThread();
         replacement = Executors.newCachedThreadPool(threadFactory);
         threads = neverRefusing(executor);
-        answering = new ThreadPoolExecutor(FEW, FEW, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        int busy = 2 * Runtime.getRuntime().availableProcessors();
+        answering = new ThreadPoolExecutor(busy, busy, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
         answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
         try {
             answering.prestartAllCoreThreads();
@@ -83,13 +87,12 @@ public class NodeThreads implements Executor, Scheduler {
         }
         answers = new RetryingExecutor(answering, this::schedule);
         bodies = new ThreadPoolExecutor(0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
-        int busy = 2 * Runtime.getRuntime().availableProcessors();
         reading = new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
         reading.allowCoreThreadTimeOut(true);
         readers = new RetryingExecutor(reading, this::schedule);
 
         List<ElasticPool> pools = new ArrayList<>();
-        pools.add(new ElasticPool("answers", () -> answering, FEW, MAX_THREADS));
+        pools.add(new ElasticPool("answers", () -> answering, busy, MAX_THREADS));
         pools.add(new ElasticPool("readers", () -> reading, busy, MAX_THREADS));
         ServerPool.behind(executor)
                 .ifPresent(server -> pools.add(new ElasticPool("requests", server, Math.max(FEW, busy), MAX_THREADS)));
