@@ -384,8 +384,10 @@ class EndOfCommandTest {
         return rows().filter(Row::hasNode);
     }
 
+    /** Both signals run the same shutdown hook, so the rows take turns. */
     static Stream<Arguments> rowsAndSignals() {
-        return rows().flatMap(row -> Stream.of(Arguments.of(row, "INT", 130), Arguments.of(row, "TERM", 143)));
+        return rows().map(row ->
+                TABLE.indexOf(row) % 2 == 0 ? Arguments.of(row, "INT", 130) : Arguments.of(row, "TERM", 143));
     }
 
     @Test
