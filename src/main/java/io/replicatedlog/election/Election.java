@@ -181,7 +181,7 @@ final class Election {
         if (decision instanceof VoteTally.Wait wait) {
             listener.waiting(wait.why());
         } else if (decision instanceof VoteTally.Win win) {
-            run(() -> takeOverThenWin(win));
+            loseOnFailure(() -> takeOverThenWin(win));
         }
     }
 
@@ -234,7 +234,7 @@ final class Election {
                             }
                         })
                 .run()
-                .whenComplete((isWhole, failure) -> run(() -> tookOver(decision, source, isWhole, failure)));
+                .whenComplete((isWhole, failure) -> loseOnFailure(() -> tookOver(decision, source, isWhole, failure)));
     }
 
     private void tookOver(VoteTally.Win decision, Member source, Boolean isWhole, Throwable failure) {
@@ -252,7 +252,7 @@ final class Election {
         }
     }
 
-    private void run(Runnable step) {
+    private void loseOnFailure(Runnable step) {
         try {
             step.run();
         } catch (RuntimeException e) {

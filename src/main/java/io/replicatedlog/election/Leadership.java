@@ -55,8 +55,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>Thread-safe, and has no lock. The stored identity decides between this node and others: it changes first, and the
  * thread that changed it stops the activities of lower epochs. The {@link PrimaryLog} has this node's epoch as the
- * primary; the thread that ends the epoch there does the rest. The events of a {@link Replica.Listener} arrive under
- * the replica's monitor.
+ * primary; the thread that ends the epoch there does the rest. {@code ReplicatedLogNode} passes on the events of
+ * the {@link Replica}; they arrive under the replica's monitor.
  */
 public final class Leadership implements Replica.Listener {
 
@@ -215,7 +215,7 @@ public final class Leadership implements Replica.Listener {
                     + ". Waiting appends are answered with outcome-unknown");
             resign("The primary is unhealthy (" + why + ") and has stepped down", why);
         } else {
-            parts.replication().wake(); // sends the heartbeats
+            parts.replication().wake(); // sends the heartbeats that are due
         }
     }
 
@@ -386,7 +386,7 @@ public final class Leadership implements Replica.Listener {
 
     private void requestPreVotes(PreVote preVote) {
         Runnable count = () -> run(rules.countPreVotes(preVote, false));
-        preVote.requestVotes(parts.peers(), environment.executor(), this::learnFrom, count);
+        preVote.requestPreVotes(parts.peers(), environment.executor(), this::learnFrom, count);
         count.run(); // a single member gets no answer
     }
 
@@ -398,7 +398,7 @@ public final class Leadership implements Replica.Listener {
         rules.voters()
                 .map(this::newPreVote)
                 .ifPresent(preVote ->
-                        preVote.requestVotes(parts.peers(), environment.executor(), this::learnFrom, () -> {}));
+                        preVote.requestPreVotes(parts.peers(), environment.executor(), this::learnFrom, () -> {}));
     }
 
     /** A member has refused a pre-vote or a vote. */

@@ -71,7 +71,7 @@ final class PreVote {
      * @param refused called with each refusal
      * @param answered run after each answer
      */
-    void requestVotes(
+    void requestPreVotes(
             Function<Member, Peer> peers,
             Executor executor,
             Consumer<ReplicationRefusedException> refused,

@@ -139,8 +139,8 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
         long end = found.end();
         boolean isAll = request.from() == ReadRequest.NEWEST || source.hasGaps() && request.isPage();
         long left = isAll ? 0 : request.limit() - first.entries().size();
-        long limit = Math.max(request.from(), request.times().until(log, end));
-        long until = Math.min(limit, source.endAfter(first.next(), left, Math.min(end, limit)));
+        long timeEnd = Math.max(request.from(), request.times().until(log, end));
+        long until = Math.min(timeEnd, source.endAfter(first.next(), left, Math.min(end, timeEnd)));
         long enoughBytes = request.isPage() ? ReadRequest.PAGE_BYTES : Long.MAX_VALUE;
         return new Excerpt(
                 log,

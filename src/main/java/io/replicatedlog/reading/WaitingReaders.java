@@ -87,7 +87,7 @@ public final class WaitingReaders {
         return waiter.future();
     }
 
-    /** The readable end at a level. */
+    /** The readable end at a level, which {@link ReadableEnd} decides. */
     public long end(ReadLevel level) {
         return end.applyAsLong(level);
     }

@@ -213,7 +213,7 @@ class PreVoteTest {
                 node(1), member(1).url(), Optional.of(LOG), own.matched(), own.end(), Optional.empty());
         PreVote preVote =
                 new PreVote(new Voters(member(1), members(nodes), createsLog, false, sufficient), own, request);
-        preVote.requestVotes(others::get, Runnable::run, refused -> {}, () -> answers++);
+        preVote.requestPreVotes(others::get, Runnable::run, refused -> {}, () -> answers++);
         return preVote;
     }
 

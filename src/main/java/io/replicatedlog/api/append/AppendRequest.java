@@ -83,7 +83,7 @@ public record AppendRequest(
                         "\"w\" must be a whole number from 1 to " + nodes + " (the members), \"majority\" or \"all\""));
     }
 
-    Append append(WriteQuorum quorum, Sender sender) {
+    Append toAppend(WriteQuorum quorum, Sender sender) {
         return new Append(
                 sender.permit().storedKey(condition.key()),
                 condition.since(),

@@ -224,7 +224,7 @@ public class Appends {
         AppendRequest request = item.request();
         long startNs = System.nanoTime();
         Append.Accepted one =
-                appender.append(request.append(request.quorum(config, nodes), sender), request.timeoutMs());
+                appender.append(request.toAppend(request.quorum(config, nodes), sender), request.timeoutMs());
         accepted.add(one);
         int count = request.messages().size();
         boolean isBulk = request.isBulk();

@@ -54,7 +54,7 @@ final class HeldAppends {
     /** This node, as an append sees it. */
     interface Node {
 
-        /** Stores or forwards the appends; never fails. */
+        /** Stores or forwards the appends, in {@code Appends.storeOrForward}; never fails. */
         CompletionStage<AppendResult> attempt(Submission submission);
 
         boolean knowsPrimary();

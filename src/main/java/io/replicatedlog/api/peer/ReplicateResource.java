@@ -66,6 +66,7 @@ public class ReplicateResource {
     @Inject
     private ReplicationBlock testingBlock;
 
+    /** The call of the primary. {@link #entries(InputStream)} takes JSON, which no primary sends. */
     @POST
     @Path("/replicate")
     @Consumes(Batch.MEDIA_TYPE)
