@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Encodes an append for the primary. {@link JsonFormat} and {@link AppendLine} decode it. */
 public final class AppendJson {
 
     private static final JsonFactory WRITERS = new JsonFactory();
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
 
     private AppendJson() {}
 
@@ -118,7 +120,7 @@ public final class AppendJson {
     private static void writeOptions(AppendRequest request, JsonGenerator json) throws IOException {
         if (request.w().isPresent()) {
             String w = request.w().get();
-            if (w.matches("[0-9]{1,9}")) {
+            if (NUMBER.matcher(w).matches()) {
                 json.writeNumberField("w", Integer.parseInt(w));
             } else {
                 json.writeStringField("w", w);

@@ -84,11 +84,6 @@ public class Appends {
             public boolean expectsPrimary() {
                 return node.leadership().expectsPrimary();
             }
-
-            @Override
-            public long committed() {
-                return node.storage().committed().get();
-            }
         };
         long maxBytes = Runtime.getRuntime().maxMemory() / 8;
         held = new HeldAppends(
@@ -117,15 +112,18 @@ public class Appends {
     }
 
     /**
-     * Stores the appends if this node is the primary, and forwards them otherwise. The node that the client has called
-     * does that through {@link HeldAppends}, which calls {@link #storeOrForward} at once, and again after a fail-over.
+     * Stores the appends if this node is the primary, and forwards them otherwise. If a fail-over spoils that attempt, the
+     * node that the client has called tries again.
      *
      * @return never completes exceptionally
      */
     public CompletionStage<AppendResult> submit(Submission submission) {
+        long committedBefore = node.storage().committed().get();
+        boolean isPrimary = node.primaryLog().currentEpoch().isPresent();
+        CompletionStage<AppendResult> attempt = storeOrForward(submission);
         return submission.sender().isForwarded()
-                ? storeOrForward(submission)
-                : held.submit(submission, node.primaryLog().currentEpoch().isPresent());
+                ? attempt
+                : held.repeatAfterFailOver(attempt, submission, committedBefore, isPrimary);
     }
 
     private CompletionStage<AppendResult> storeOrForward(Submission submission) {

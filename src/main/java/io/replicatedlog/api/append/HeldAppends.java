@@ -61,8 +61,6 @@ final class HeldAppends {
 
         /** Returns whether there is a primary, or will probably be one in a moment. */
         boolean expectsPrimary();
-
-        long committed();
     }
 
     /** @param maxBytes of the requests that are kept for another attempt, held or under way */
@@ -76,15 +74,15 @@ final class HeldAppends {
     }
 
     /**
-     * Makes the first attempt, and further ones if a fail-over makes that one fail. Beyond the limits, the first result is final.
+     * Makes further attempts if a fail-over makes the first one fail. Beyond the limits, the first result is final.
      *
+     * @param since an offset that was committed before the first attempt
      * @param isPrimary whether this node stores the appends. It then keeps no messages without a key, which it could not repeat
      * @return never fails
      */
-    CompletionStage<AppendResult> submit(Submission submission, boolean isPrimary) {
-        long since = node.committed();
-        CompletableFuture<AppendResult> first = node.attempt(submission).toCompletableFuture();
-        if (isPrimary && !first.isDone() && !submission.hasKeys()) {
+    CompletionStage<AppendResult> repeatAfterFailOver(
+            CompletionStage<AppendResult> first, Submission submission, long since, boolean isPrimary) {
+        if (isPrimary && !first.toCompletableFuture().isDone() && !submission.hasKeys()) {
             return first;
         }
         long bytes = submission.heapBytes();

@@ -178,9 +178,9 @@ class HeldAppendsTest implements HeldAppends.Node {
     private CompletableFuture<AppendResult> submit(String lines) {
         byte[] body = utf8(lines.replace('\'', '"'));
         List<Submission.Item> items = AppendLine.readAll(body, Requests.config());
-        return held.submit(
-                        new Submission(null, items, items.size() > 1, () -> new ForwardedRequest("/", Map.of(), body)),
-                        false)
+        Submission submission =
+                new Submission(null, items, items.size() > 1, () -> new ForwardedRequest("/", Map.of(), body));
+        return held.repeatAfterFailOver(attempt(submission), submission, 5, false)
                 .toCompletableFuture();
     }
 
@@ -202,10 +202,5 @@ class HeldAppendsTest implements HeldAppends.Node {
     @Override
     public boolean expectsPrimary() {
         return expectsPrimary;
-    }
-
-    @Override
-    public long committed() {
-        return 5;
     }
 }
