@@ -18,7 +18,7 @@ COPY clients/java/pom.xml clients/java/
 COPY clients/cli/pom.xml clients/cli/
 COPY clients/connector/pom.xml clients/connector/
 COPY examples/ examples/
-ENV BUILD_SERVER="mvn -q -B -pl server -am -Dquick -Dmaven.test.skip -Dspotless.check.skip -Dmaven.antrun.skip"
+ENV BUILD_SERVER="mvn -q -B -pl server -am -Dquick -Dmaven.test.skip -Dmaven.antrun.skip"
 RUN $BUILD_SERVER prepare-package && mvn -q -B -N liberty:install-server
 COPY store/ store/
 COPY clients/ clients/

@@ -54,12 +54,13 @@
     <!-- Tests. The profile "exhaustive" runs all of them. -->
     <excluded.groups>exhaustive</excluded.groups>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
-    <!-- Seeds for each kind of simulation. The smaller random tests of the client run a multiple. -->
-    <simulation.seeds>3</simulation.seeds>
+    <!-- The share of their seeds that random tests and simulations run. -->
+    <seeds.percent>10</seeds.percent>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
          Each mutant has its own copy of the classes, which would fill the default cache of compiled code.
          Without "nodelay", the JDK's HTTP server takes 40 ms for each answer of a stub. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC -Dsun.net.httpserver.nodelay=true</argLine>
+    <integration.forks>1</integration.forks>
     <!-- Benchmarks need the optimizing compiler. -->
     <integration.options/>
     <junit.version>5.14.4</junit.version>
@@ -158,6 +159,11 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>${spotless-maven-plugin.version}</version>
+        </plugin>
+        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
           <version>${build-helper-maven-plugin.version}</version>
@@ -231,7 +237,11 @@
             </includes>
             <excludedGroups>${excluded.groups}</excludedGroups>
             <systemPropertyVariables>
-              <simulation.seeds>${simulation.seeds}</simulation.seeds>
+              <seeds.percent>${seeds.percent}</seeds.percent>
+              <!-- With the default, each use of a key store takes a tenth of a second. -->
+              <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
+              <keystore.pkcs12.certPbeIterationCount>1</keystore.pkcs12.certPbeIterationCount>
+              <keystore.pkcs12.macIterationCount>1</keystore.pkcs12.macIterationCount>
             </systemPropertyVariables>
             <!-- Tests cause failures on purpose. What the code logs about them goes to target/surefire-reports. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
@@ -291,11 +301,10 @@
         </configuration>
       </plugin>
 
-      <!-- Checks only; `mvn spotless:apply` is what rewrites. -->
+      <!-- `mvn spotless:apply` formats, and the profile "lint" checks. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>${spotless-maven-plugin.version}</version>
         <!-- Once for all modules: Spotless sees no file above a module's folder. -->
         <inherited>false</inherited>
         <configuration>
@@ -316,26 +325,31 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <phase>validate</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <!-- The few classes of the default build bear each other's load. A later profile wins. -->
+    <profile>
+      <id>default-integration-tests</id>
+      <activation>
+        <property>
+          <name>!it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <integration.forks>2</integration.forks>
+      </properties>
+    </profile>
     <profile>
       <id>exhaustive</id>
       <properties>
         <excluded.groups/>
         <cyclonedx.skip>false</cyclonedx.skip>
         <integration.tests>**/*IT.java</integration.tests>
-        <simulation.seeds>20</simulation.seeds>
+        <seeds.percent>100</seeds.percent>
+        <integration.forks>1</integration.forks>
         <integration.options>-XX:TieredStopAtLevel=1</integration.options>
       </properties>
     </profile>
@@ -383,16 +397,23 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
-    <!-- A build without tests, such as that of ./cluster, does not download PMD. -->
     <profile>
       <id>lint</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
       <build>
         <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <inherited>false</inherited>
+            <executions>
+              <execution>
+                <phase>validate</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <artifactId>maven-pmd-plugin</artifactId>
             <version>${maven-pmd-plugin.version}</version>

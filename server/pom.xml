@@ -445,6 +445,7 @@
         <configuration>
           <workingDirectory>${project.parent.basedir}</workingDirectory>
           <argLine>${integration.options} -Dsun.net.httpserver.nodelay=true -Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
+          <forkCount>${integration.forks}</forkCount>
           <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
           <skipTests>${skipTests}</skipTests>
           <includes>
@@ -516,13 +517,32 @@
                       <env key="TLS" value="on"/>
                       <env key="TELEMETRY" value="on"/>
                       <arg line="package replicated-log --include=minify"/>
-                      <arg value="--archive=${work}/minified.zip"/>
+                      <arg value="--archive=${work}/minified.tar"/>
                     </exec>
-                    <!-- A library's signature does not hold in another jar. -->
-                    <unzip dest="${work}/libraries">
-                      <fileset dir="${commands}/lib"/>
-                      <patternset excludes="**/module-info.class META-INF/MANIFEST.MF META-INF/versions/** META-INF/services/java.security.Provider META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
-                    </unzip>
+                    <untar src="${work}/minified.tar" dest="${work}/minified">
+                      <patternset includes="wlp/**" excludes="wlp/usr/**"/>
+                    </untar>
+                    <zip destfile="${work}/libraries.zip" compress="false">
+                      <zipgroupfileset dir="${commands}/lib"/>
+                    </zip>
+                    <!-- Several libraries have a file of each of these names. -->
+                    <archives id="libraries">
+                      <zips>
+                        <fileset dir="${commands}/lib"/>
+                      </zips>
+                    </archives>
+                    <concat destfile="${work}/legal/META-INF/LICENSE.md" binary="true">
+                      <restrict>
+                        <archives refid="libraries"/>
+                        <name name="META-INF/LICENSE.md"/>
+                      </restrict>
+                    </concat>
+                    <concat destfile="${work}/legal/META-INF/NOTICE.md" binary="true">
+                      <restrict>
+                        <archives refid="libraries"/>
+                        <name name="META-INF/NOTICE.md"/>
+                      </restrict>
+                    </concat>
                     <jar destfile="${jar}" duplicate="preserve">
                       <manifest>
                         <attribute name="Main-Class" value="io.replicatedlog.cli.Main"/>
@@ -530,8 +550,11 @@
                       <fileset dir="${commands}/classes" includes="io/replicatedlog/cli/**"/>
                       <fileset dir="../clients/java/target/classes" includes="io/**"/>
                       <fileset dir="../store/target/classes" includes="io/**"/>
-                      <fileset dir="${work}/libraries"/>
-                      <zipfileset src="${work}/minified.zip" includes="wlp/**" excludes="wlp/usr/**"/>
+                      <fileset dir="${work}/legal"/>
+                      <!-- A library's signature does not hold in another jar. -->
+                      <zipfileset src="${work}/libraries.zip"
+                                  excludes="**/module-info.class META-INF/*.md META-INF/MANIFEST.MF META-INF/versions/** META-INF/services/java.security.Provider META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
+                      <fileset dir="${work}/minified" defaultexcludes="false"/>
                       <zipfileset dir="${source.folder}/main/liberty/config" prefix="${server}"/>
                       <zipfileset dir="${source.folder}/main/runnable" prefix="${server}/configDropins/overrides"/>
                       <zipfileset file="${project.build.directory}/${project.build.finalName}.war" prefix="${server}/apps"/>

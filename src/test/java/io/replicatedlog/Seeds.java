@@ -4,7 +4,8 @@ import java.util.Random;
 
 /**
  * Runs a randomised test once for each of many seeds. A failure names its seed; {@code mvn test -Dseed=42} runs only that
- * one again, and {@code -Dseeds=100000} runs as many as you like.
+ * one again, and {@code -Dseeds=100000} runs as many as you like. A build without the profile "exhaustive" runs only the
+ * first {@code seeds.percent} of the seeds.
  */
 public final class Seeds {
 
@@ -23,9 +24,14 @@ public final class Seeds {
             one(Long.parseLong(only), run);
             return;
         }
-        for (long seed = 0; seed < Integer.getInteger("seeds", count); seed++) {
+        for (long seed = 0; seed < of(count); seed++) {
             one(seed, run);
         }
+    }
+
+    /** How many of a test's seeds this build runs. */
+    public static int of(int count) {
+        return Integer.getInteger("seeds", (int) Math.ceil(count * Integer.getInteger("seeds.percent", 100) / 100.0));
     }
 
     private static void one(long seed, Run run) {

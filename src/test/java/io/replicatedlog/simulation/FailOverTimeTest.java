@@ -2,6 +2,7 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.Seeds;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.retention.Retention;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** How soon three or five nodes with default settings replace a primary, and when they must not. A call takes 2 to 40 ms. */
 class FailOverTimeTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 40);
+    private static final int SEEDS = Seeds.of(40);
     private static final int TIMEOUT_MS = Pace.REAL.electionTimeoutMs();
 
     /** The turns of five nodes, and the calls of a refused pre-vote and of an election. */

@@ -2,6 +2,7 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -111,7 +112,7 @@ class MutantTest {
     }
 
     private static void requirePassWithoutMutant(Kind kind, int seed) {
-        if (seed >= SimulationTest.SEEDS) { // SimulationTest runs the lower ones
+        if (seed >= Seeds.of(SimulationTest.SEEDS)) { // SimulationTest runs the lower ones
             try {
                 PASSED.computeIfAbsent(kind + " " + seed, any -> Simulation.run(kind, new Random(seed)));
             } catch (RuntimeException | AssertionError e) {

@@ -14,21 +14,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Runs many clusters, each with its own faults. The log keeps all guarantees, and each cluster recovers. */
 class SimulationTest {
 
-    /** The number of seeds for each kind; {@code -Pexhaustive} sets a higher one. */
-    static final int SEEDS = Integer.getInteger("simulation.seeds", 30);
-
-    private static final int SEEDS_UNTIL_READ = 20;
+    /** The number of seeds for each kind. */
+    static final int SEEDS = 20;
 
     @ParameterizedTest
     @EnumSource
     void shouldKeepAllGuarantees(Kind kind) {
         List<Simulation.Report> reports = new ArrayList<>();
-        // Faults keep some clusters from reading at all, so a few seeds may not be enough.
-        Seeds.each(Math.max(SEEDS_UNTIL_READ, SEEDS), random -> {
-            if (reports.size() < Integer.getInteger("seeds", SEEDS) || !haveRead(reports)) {
-                reports.add(Simulation.run(kind, random));
-            }
-        });
+        Seeds.each(SEEDS, random -> reports.add(Simulation.run(kind, random)));
 
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(report -> report.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum)));
@@ -43,12 +36,10 @@ class SimulationTest {
                 reads / reports.size(),
                 faults);
         assertThat(acknowledged).isPositive();
-        assertThat(reads).isPositive();
-        assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
-    }
-
-    private static boolean haveRead(List<Simulation.Report> reports) {
-        return sum(reports, Simulation.Report::reads) > 0 && sum(reports, Simulation.Report::entriesRead) > 0;
+        if (reports.size() >= SEEDS) { // faults keep most clusters of some kinds from reading at all
+            assertThat(reads).isPositive();
+            assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
+        }
     }
 
     private static long sum(List<Simulation.Report> reports, ToLongFunction<Simulation.Report> count) {

@@ -30,11 +30,13 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jboss.arquillian.container.test.api.Deployment;
 import org.jboss.arquillian.junit5.ArquillianExtension;
+import org.jboss.shrinkwrap.api.ArchivePath;
 import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.rocksdb.util.Environment;
 
 /** The application of the build on a managed Liberty; the tests run inside it, with its beans injected. */
 @ExtendWith(ArquillianExtension.class)
@@ -68,7 +70,14 @@ class WiringIT {
     @Deployment
     static WebArchive application() {
         return ShrinkWrap.createFromZipFile(WebArchive.class, new File("target/replicated-log.war"))
+                .filter(WiringIT::isForThisSystem)
                 .addPackage(WiringIT.class.getPackage());
+    }
+
+    /** Packing and unpacking the native libraries of all systems would take longer than the tests. */
+    private static boolean isForThisSystem(ArchivePath file) {
+        return !file.get().contains("librocksdbjni")
+                || file.get().endsWith(Environment.getJniLibraryFileName("rocksdb"));
     }
 
     @Test

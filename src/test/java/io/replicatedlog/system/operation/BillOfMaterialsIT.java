@@ -3,6 +3,8 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/** The bill of materials that the build writes. */
+/** The bill of materials that the build writes, and the licences in the jar. */
 class BillOfMaterialsIT {
 
     @Test
@@ -37,6 +39,16 @@ class BillOfMaterialsIT {
         assertThat(components("org.bouncycastle")).contains("bcpkix-jdk18on", "bcprov-jdk18on");
         assertThat(components("info.picocli")).containsExactly("picocli");
         assertThat(components("com.nimbusds")).containsExactly("nimbus-jose-jwt");
+    }
+
+    @Test
+    void shouldKeepLicencesAndNoticesWhoseFilesHaveTheSameName() throws Exception {
+        try (FileSystem jar = FileSystems.newFileSystem(Path.of("target", "replicated-log.jar"))) {
+            assertThat(Files.readString(jar.getPath("META-INF/LICENSE.md")))
+                    .contains("Bouncy Castle", "Eclipse Public License");
+            assertThat(Files.readString(jar.getPath("META-INF/NOTICE.md")))
+                    .contains("Notices for Jakarta JSON Processing", "Notices for Eclipse Parsson");
+        }
     }
 
     private static List<String> components(String group) throws Exception {

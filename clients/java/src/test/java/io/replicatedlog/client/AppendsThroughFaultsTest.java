@@ -53,7 +53,7 @@ class AppendsThroughFaultsTest {
     private int sharedRequests;
 
     static IntStream seeds() {
-        return IntStream.range(0, 10 * Integer.getInteger("simulation.seeds", 20));
+        return IntStream.range(0, 2 * Integer.getInteger("seeds.percent", 100));
     }
 
     @ParameterizedTest

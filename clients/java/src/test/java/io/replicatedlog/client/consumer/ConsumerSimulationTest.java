@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs the {@link ConsumerSimulation}. {@code -Dseed=N} repeats one run, and {@code -Dseeds=N} sets their number. */
 class ConsumerSimulationTest {
 
-    private static final int SEEDS = 15 * Integer.getInteger("simulation.seeds", 20);
+    private static final int SEEDS = 3 * Integer.getInteger("seeds.percent", 100);
     private static final String PACKAGE = ConsumerRules.class.getPackageName();
 
     /** A fault in a copy of a class, and the invariant that must find it. White space in {@code before} does not count. */
