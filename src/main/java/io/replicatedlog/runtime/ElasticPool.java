@@ -10,7 +10,8 @@ import java.util.logging.Logger;
  * Sizes a thread pool whose tasks are usually short, but may block for long on a client or on another node. A few threads
  * run the short tasks, because a thread for each would cost more than the tasks. If the pool starts no waiting task from
  * one {@link #look} to the next, all its threads are blocked, and the pool doubles. So 1,000 blocked tasks delay another
- * task by about a dozen looks. The pool shrinks again when most of its threads have been idle for 10 s.
+ * task by about a dozen looks. After 10 s without such a stall, the pool shrinks at the first look at which most of its
+ * threads are idle. One look must be enough: a pause of the machine also doubles the pool, and a steady load would keep it large and slow.
  *
  * <p>Not thread-safe: one thread calls {@link #look} every {@value #LOOK_MS} ms.
  */
@@ -30,7 +31,7 @@ final class ElasticPool {
     /** The first waiting task at the last look; {@code null} if no task waited. */
     private Runnable waited;
 
-    /** The number of looks in a row at which three quarters of the threads were idle. */
+    /** The number of looks in a row without a stall, up to {@link #CALM_LOOKS}. */
     private int calmLooks;
 
     /** True if the limit has been logged since the pool last shrank. */
@@ -75,13 +76,17 @@ final class ElasticPool {
             // Idle threads beside a waiting task lack a processor. More threads would not help.
             return busy >= size ? 2 * busy : size;
         }
-        calmLooks = size > few && 4 * threads.getActiveCount() <= size ? calmLooks + 1 : 0;
-        if (calmLooks < CALM_LOOKS) {
+        calmLooks = Math.min(calmLooks + 1, CALM_LOOKS);
+        if (size == few || calmLooks < CALM_LOOKS) {
+            return size;
+        }
+        int busy = threads.getActiveCount();
+        if (4 * busy > size) {
             return size;
         }
         calmLooks = 0;
         hasWarned = false;
-        return 2 * threads.getActiveCount();
+        return 2 * busy;
     }
 
     /** Sets both limits in an order that keeps the maximum at or above the core size. Lowering the maximum ends idle threads at once. */

@@ -107,6 +107,24 @@ class ElasticPoolTest {
         await().atMost(Duration.ofSeconds(10)).until(() -> threads.getPoolSize() == 2);
     }
 
+    @Test
+    void shouldShrinkUnderLoadAtTheFirstLookWithIdleThreads() throws InterruptedException {
+        block(7);
+        awaitStarted(2);
+        look(2);
+        awaitStarted(2);
+        look(2);
+        awaitStarted(3);
+        look(2 * ElasticPool.CALM_LOOKS);
+        assertThat(threads.getCorePoolSize()).as("while most threads are busy").isEqualTo(8);
+
+        unblocked.countDown();
+        await().atMost(Duration.ofSeconds(10)).until(() -> threads.getActiveCount() == 0);
+        pool.look();
+
+        assertThat(threads.getCorePoolSize()).isEqualTo(2);
+    }
+
     private void look(int times) {
         for (int i = 0; i < times; i++) {
             pool.look();
