@@ -506,7 +506,7 @@ public final class ReplicatedLogNode {
      * @throws RequestRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
      */
     public Append.Accepted append(Append append, OptionalInt timeoutMs) {
-        return intake.take(request -> request.append(append, timeoutMs));
+        return intake.append(append, timeoutMs);
     }
 
     /** The way of every client's request into the log. */

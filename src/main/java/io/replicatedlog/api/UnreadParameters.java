@@ -54,9 +54,11 @@ public class UnreadParameters implements ContainerRequestFilter {
                     "The path contains \";\"; no path has matrix parameters, and no name has this character");
         }
         if (!request.getMethod().equals(HttpMethod.GET) && !request.getMethod().equals(HttpMethod.HEAD)) {
-            CONDITIONS.stream()
-                    .filter(name -> request.getHeaderString(name) != null)
-                    .forEach(this::requireChecked);
+            for (String condition : CONDITIONS) {
+                if (request.getHeaderString(condition) != null) {
+                    requireChecked(condition);
+                }
+            }
         }
         if (given.isEmpty()) {
             return;

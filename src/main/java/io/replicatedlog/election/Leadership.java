@@ -293,22 +293,26 @@ public final class Leadership implements Replica.Listener {
         primary.flatMap(any -> rules.startProbe(suspicion)).ifPresent(probe -> {
             CompletableFuture<Void> ended = new CompletableFuture<>();
             probing = ended;
-            call(primary.get(), CALLS_OF_PROBE, isRefused -> {
+            sendProbe(primary.get(), CALLS_OF_PROBE, isRefused -> {
                 rules.probeEnded(probe, isRefused).ifPresent(this::tickAfter);
                 ended.complete(null);
             });
         });
     }
 
-    /** @param ended receives whether the connection was refused */
-    private void call(Member primary, int calls, Consumer<Boolean> ended) {
+    /**
+     * A probe has the form of a request for a pre-vote. Its answer does not count.
+     *
+     * @param ended receives whether the connection was refused
+     */
+    private void sendProbe(Member primary, int calls, Consumer<Boolean> ended) {
         environment
                 .executor()
                 .execute(() -> Failure.staged(
                                 () -> parts.peers().apply(primary).requestPreVote(membership.introduction()))
                         .whenComplete((position, failure) -> {
                             if (failure != null && calls > 1 && Failure.isClosedConnection(failure)) {
-                                call(primary, calls - 1, ended);
+                                sendProbe(primary, calls - 1, ended);
                             } else {
                                 ended.accept(failure != null && Failure.isRefusedConnection(failure));
                             }

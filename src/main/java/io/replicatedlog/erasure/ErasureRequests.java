@@ -146,7 +146,7 @@ public final class ErasureRequests {
                 : ",\"reason\":\"" + new String(JsonStringEncoder.getInstance().quoteAsString(cause.reason())) + '"';
         int nodes = intake.primary().members().map(all -> all.list().size()).orElse(1);
         Append append = Append.ofErasure(erasure.message(members + reason), cause.writer(), logId, nodes);
-        Append.Accepted accepted = intake.take(request -> request.append(append, OptionalInt.of(TIMEOUT_MS)));
+        Append.Accepted accepted = intake.append(append, OptionalInt.of(TIMEOUT_MS));
         return accepted.outcome().thenApply(outcome -> {
             if (!outcome.satisfied()) {
                 throw InDoubtException.ofErasure(outcome.offset());

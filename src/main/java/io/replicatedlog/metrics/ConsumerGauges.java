@@ -114,7 +114,7 @@ public class ConsumerGauges {
     private void keep(String stream, String position, long expected, UUID logId) {
         Append append = Append.ofStream(stream, position, expected, logId);
         try {
-            intake.take(request -> request.append(append, OptionalInt.of((int) PERIOD_MS)));
+            intake.append(append, OptionalInt.of((int) PERIOD_MS));
             LOG.info("A trim has removed the position in " + stream + "; appended it again");
         } catch (ReplicatedLogException e) { // the consumer has written one, or the log is read-only
             LOG.log(FINE, "Cannot append a trimmed position again", e);

@@ -6,13 +6,14 @@ import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
- * The way of a request into the primary's log; {@link #take} has the steps. Thread-safe.
+ * The way of a request into the primary's log. Thread-safe.
  *
  * @param maxWaitMs the longest wait of an append for its write concern
  * @param moved run when readers may see more entries
@@ -31,28 +32,23 @@ public record AppendIntake(
             Set.of(Reason.KEY_REUSED, Reason.KEY_FORGOTTEN, Reason.TOO_MANY_STREAMS);
 
     /**
-     * Runs the appends of one request. Their outcomes complete later, when {@link PrimaryLog#force} and
-     * {@link PrimaryLog#acknowledge} have counted enough nodes.
+     * Begins a request. The caller passes each of its appends to the result, and then calls
+     * {@link Appender#replicateAndForce}.
      *
-     * @throws RequestRefusedException if the log is read-only; nothing was stored
+     * @throws RequestRefusedException if the log is read-only
      */
-    public <T> T take(Function<Appender, T> appends) {
-        // Check that the log is writable.
+    public Appender begin() {
         readOnlyMode.reason().ifPresent(reason -> {
             throw new RequestRefusedException(Reason.READ_ONLY, "The log is read-only (" + reason + ")");
         });
+        return new Appender(clock.nowMs());
+    }
 
-        // The caller passes each append to the Appender. PrimaryLog checks and writes it, and registers the waiter.
-        T accepted = appends.apply(new Appender(clock.nowMs()));
-
-        // Send to the secondaries and force the disk, in parallel. This happens once, so that the appends of a request
-        // can share one batch and one force.
-        replication.appended();
-        groupCommit.appended();
-        moved.run(); // a log in memory needs no force
-
-        // End the waits at their deadlines.
-        deadlines.schedule();
+    /** A whole request with one append. */
+    public Append.Accepted append(Append append, OptionalInt timeoutMs) {
+        Appender appender = begin();
+        Append.Accepted accepted = appender.append(append, timeoutMs);
+        appender.replicateAndForce();
         return accepted;
     }
 
@@ -68,8 +64,7 @@ public record AppendIntake(
         /** All time-outs count from this time, on the monotonic clock. */
         private final long startMs;
 
-        /** The epoch of the accepted appends; empty before the first one. */
-        private Optional<Epoch> epoch = Optional.empty();
+        private final List<Append.Accepted> accepted = new ArrayList<>();
 
         /** Set once an append has failed that the client will repeat. */
         private boolean isStopped;
@@ -92,13 +87,37 @@ public record AppendIntake(
             }
             long deadlineMs = startMs + Math.min(timeoutMs.orElse(maxWaitMs), maxWaitMs);
             try {
-                Append.Accepted accepted = primary.append(append, deadlineMs, epoch);
-                epoch = Optional.of(accepted.epoch());
-                return accepted;
+                Append.Accepted one = primary.append(append, deadlineMs, epoch());
+                accepted.add(one);
+                return one;
             } catch (RuntimeException | Error e) { // an Error too: the client repeats an append that lacked heap
                 isStopped = !isFinal(e);
                 throw e;
             }
+        }
+
+        /**
+         * Starts the calls to the secondaries and the force of the disk, in parallel. This happens once, so that the appends
+         * of a request can share one batch and one force. Their outcomes complete when {@link PrimaryLog#force} and
+         * {@link PrimaryLog#acknowledge} have counted enough nodes, or at their deadlines.
+         */
+        public void replicateAndForce() {
+            replication.appended();
+            groupCommit.appended();
+            moved.run(); // a log in memory needs no force
+            deadlines.schedule();
+        }
+
+        /** The appends that the log has accepted, in order. */
+        public List<Append.Accepted> accepted() {
+            return List.copyOf(accepted);
+        }
+
+        /** The epoch of the accepted appends; empty before the first one. */
+        public Optional<Epoch> epoch() {
+            return accepted.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(accepted.get(0).epoch());
         }
     }
 

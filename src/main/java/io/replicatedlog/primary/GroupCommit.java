@@ -22,7 +22,7 @@ public final class GroupCommit {
     /** Receives the results of forces. Called without a lock. */
     public interface Listener {
 
-        /** Reports a force that made this number of entries durable. */
+        /** Reports a force that made this number of entries durable. The node then wakes its readers. */
         void forced(long entries, long nanos);
 
         /**

@@ -145,7 +145,7 @@ public final class PrimaryLog {
     /**
      * Appends entries at consecutive offsets, all of them or none. Returns at once; the outcome completes when enough
      * nodes hold them. If the key is known, this stores nothing, and the outcome is that of the first append, whose condition on the end
-     * was met then. The caller wakes the disk and the replicators; see {@link AppendIntake#take}.
+     * was met then. The caller wakes the disk and the replicators; see {@link AppendIntake.Appender#replicateAndForce}.
      *
      * @param deadlineMs when to stop waiting, on the clock of {@link PendingAppends#expire}
      * @param only the epoch in which the append must be accepted; empty for any
@@ -226,7 +226,7 @@ public final class PrimaryLog {
         }
         pending.appended(first, last + 1);
         current.traced().add(last, append.trace());
-        pending.forced(log.durable());
+        pending.forced(log.durable()); // counts the entries only if the log is in memory
 
         // Register the waiter. The methods force() and acknowledge() complete it once w nodes hold the last entry.
         return new Append.Accepted(epoch, timestamp, pending.await(last, w, deadlineMs));

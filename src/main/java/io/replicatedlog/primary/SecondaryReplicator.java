@@ -250,6 +250,7 @@ public final class SecondaryReplicator {
         int count = batch.records().count();
         told.set(batch.committed());
         long startNs = services.clock().nanoTime();
+        // A real peer blocks this task until the secondary has answered. A simulated one answers later.
         Failure.staged(() -> services.traces()
                         .inReplicationSpan(
                                 log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))

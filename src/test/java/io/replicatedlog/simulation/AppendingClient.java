@@ -127,13 +127,12 @@ final class AppendingClient {
 
     private void append(Node node, List<Attempt> request) {
         try {
-            node.process().intake().take(taken -> {
-                if (request.size() > 1) {
-                    checkRefusalSparesTheOthers(taken);
-                }
-                request.forEach(attempt -> append(node, attempt, taken));
-                return request;
-            });
+            AppendIntake.Appender taken = node.process().intake().begin();
+            if (request.size() > 1) {
+                checkRefusalSparesTheOthers(taken);
+            }
+            request.forEach(attempt -> append(node, attempt, taken));
+            taken.replicateAndForce();
         } catch (RequestRefusedException e) {
             request.forEach(Attempt::refused);
             return;

@@ -79,16 +79,21 @@ public class AppendResource {
     @Inject
     private AppendMeters meters;
 
+    /** Fields, because the platform would build a new proxy for a parameter in each request. */
+    @Context
+    private UriInfo uri;
+
+    @Context
+    private HttpHeaders headers;
+
     @POST
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
             headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, HttpHeaders.IF_MATCH})
     @LimitedRoles(Scope.WRITES_SOME)
-    public CompletionStage<Response> append(
-            @Context UriInfo uri, @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body)
-            throws IOException {
-        return decodeAndSubmit("", OptionalLong.empty(), uri, headers, http, body);
+    public CompletionStage<Response> append(@Context HttpServletRequest http, InputStream body) throws IOException {
+        return decodeAndSubmit("", OptionalLong.empty(), http, body);
     }
 
     /**
@@ -99,13 +104,7 @@ public class AppendResource {
      * @param expected of that stream, as in {@link AppendCondition#ofStream}
      */
     CompletionStage<Response> decodeAndSubmit(
-            String stream,
-            OptionalLong expected,
-            UriInfo uri,
-            HttpHeaders headers,
-            HttpServletRequest http,
-            InputStream body)
-            throws IOException {
+            String stream, OptionalLong expected, HttpServletRequest http, InputStream body) throws IOException {
         Sender sender = Sender.of(headers, http, access);
         UnaryOperator<String> query = uri.getQueryParameters()::getFirst;
         String path = path(stream, uri);

@@ -12,6 +12,7 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.http.WaitingClients;
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
@@ -119,11 +120,11 @@ public class Appends {
      */
     public CompletionStage<AppendResult> submit(Submission submission) {
         long committedBefore = node.storage().committed().get();
-        boolean isPrimary = node.primaryLog().currentEpoch().isPresent();
+        boolean wasPrimary = node.primaryLog().currentEpoch().isPresent();
         CompletionStage<AppendResult> attempt = storeOrForward(submission);
         return submission.sender().isForwarded()
                 ? attempt
-                : held.repeatAfterFailOver(attempt, submission, committedBefore, isPrimary);
+                : held.repeatAfterFailOver(attempt, submission, committedBefore, wasPrimary);
     }
 
     private CompletionStage<AppendResult> storeOrForward(Submission submission) {
@@ -163,37 +164,45 @@ public class Appends {
                     "The primary comes back from a pause, and may have a successor; try again in a moment");
         }
 
-        // Write the entries, on this thread. The intake then starts their replication and forces the disk.
-        List<Append.Accepted> accepted = new ArrayList<>();
-        List<CompletableFuture<AppendResult>> results =
-                node.intake().take(appender -> appendAll(items, sender, nodes, appender, accepted));
+        // Write the entries, on this thread. A failure concerns only its own append.
+        AppendIntake.Appender appender = node.intake().begin();
+        List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
+        for (Item item : items) {
+            results.add(Failure.staged(() -> write(item, sender, nodes, appender))
+                    .exceptionally(failure -> failed(failure, sender.permit().rights()))
+                    .toCompletableFuture());
+        }
+
+        // Send them to the secondaries and force the disk, on other threads.
+        appender.replicateAndForce();
 
         // Wait until enough nodes hold each append, or until the client disconnects.
         CompletableFuture<AppendResult> result =
-                submission.hasIndependentAppends() ? listed(results, accepted) : results.get(0);
+                submission.hasIndependentAppends() ? listed(results, appender.epoch()) : results.get(0);
         clients.watch(
                 sender.connection(),
                 result,
-                () -> accepted.forEach(one -> node.pending().leave(one.outcome())));
+                () -> appender.accepted().forEach(one -> node.pending().leave(one.outcome())));
         return result;
     }
 
-    /** @param accepted receives the appends that the log has accepted */
-    private List<CompletableFuture<AppendResult>> appendAll(
-            List<Item> items,
-            Sender sender,
-            int nodes,
-            AppendIntake.Appender appender,
-            List<Append.Accepted> accepted) {
-        List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
-        for (Item item : items) {
-            CompletionStage<AppendResult> result =
-                    Failure.staged(() -> appendItem(item, sender, nodes, appender, accepted));
-            results.add(result.exceptionally(
-                            failure -> failed(failure, sender.permit().rights()))
-                    .toCompletableFuture());
+    /** @return completes with the answer once enough nodes hold the append */
+    private CompletionStage<AppendResult> write(Item item, Sender sender, int nodes, AppendIntake.Appender appender) {
+        if (item.isRefused()) {
+            throw item.refusal();
         }
-        return results;
+        AppendRequest request = item.request();
+        long startNs = System.nanoTime();
+        Append.Accepted one =
+                appender.append(request.toAppend(request.quorum(config, nodes), sender), request.timeoutMs());
+        int count = request.messages().size();
+        boolean isBulk = request.isBulk();
+        return one.outcome().thenApply(outcome -> {
+            meters.waited(outcome.w(), System.nanoTime() - startNs);
+            return new AppendResult.Accepted(
+                    AppendAnswer.of(outcome, one.timestamp(), count, isBulk),
+                    one.epoch().logId().toString());
+        });
     }
 
     private AppendResult failed(Throwable failure, Rights rights) {
@@ -214,31 +223,12 @@ public class Appends {
         return AppendResult.failed(failure);
     }
 
-    private CompletionStage<AppendResult> appendItem(
-            Item item, Sender sender, int nodes, AppendIntake.Appender appender, List<Append.Accepted> accepted) {
-        if (item.isRefused()) {
-            throw item.refusal();
-        }
-        AppendRequest request = item.request();
-        long startNs = System.nanoTime();
-        Append.Accepted one =
-                appender.append(request.toAppend(request.quorum(config, nodes), sender), request.timeoutMs());
-        accepted.add(one);
-        int count = request.messages().size();
-        boolean isBulk = request.isBulk();
-        return one.outcome().thenApply(outcome -> {
-            meters.waited(outcome.w(), System.nanoTime() - startNs);
-            return new AppendResult.Accepted(
-                    AppendAnswer.of(outcome, one.timestamp(), count, isBulk),
-                    one.epoch().logId().toString());
-        });
-    }
-
+    /** @param epoch of the accepted appends; empty if the log has refused all */
     private CompletableFuture<AppendResult> listed(
-            List<CompletableFuture<AppendResult>> results, List<Append.Accepted> accepted) {
-        String logId = (accepted.isEmpty()
-                        ? node.primaryLog().logId().orElseThrow()
-                        : accepted.get(0).epoch().logId())
+            List<CompletableFuture<AppendResult>> results, Optional<Epoch> epoch) {
+        String logId = epoch.map(Epoch::logId)
+                .or(node.primaryLog()::logId)
+                .orElseThrow()
                 .toString();
         return CompletableFuture.allOf(results.toArray(CompletableFuture[]::new))
                 .thenApply(done -> new AppendResult.Listed(

@@ -140,7 +140,9 @@ final class HeldAppends {
         private final long since;
         private final CompletableFuture<AppendResult> result = new CompletableFuture<>();
 
-        private long deadlineMs;
+        private final long startMs = clock.nowMs();
+
+        private long deadlineMs = Long.MAX_VALUE;
         private long pauseMs;
         private long dueMs;
         private CompletableFuture<Void> pause;
@@ -155,7 +157,6 @@ final class HeldAppends {
         Held(Submission submission, long since) {
             this.submission = submission;
             this.since = since;
-            this.deadlineMs = clock.nowMs() + submission.timeoutMs();
         }
 
         boolean isDue() {
@@ -174,9 +175,14 @@ final class HeldAppends {
         }
 
         void answered(AppendResult answer) {
+            if (answer instanceof AppendResult.Accepted) {
+                result.complete(answer);
+                return;
+            }
             List<AppendResult> results = answer instanceof AppendResult.Listed list ? list.results() : List.of(answer);
             if (results.stream().anyMatch(this::mayPass) && isSafeToRepeat(results) && !shutdown.isStopping()) {
-                deadlineMs = Math.min(deadlineMs, clock.nowMs() + PATIENCE_MS);
+                long patientUntilMs = Math.min(startMs + submission.timeoutMs(), clock.nowMs() + PATIENCE_MS);
+                deadlineMs = Math.min(deadlineMs, patientUntilMs);
                 dueMs = clock.nowMs() + pauseMs;
                 pauseMs = Math.min(MAX_PAUSE_MS, Math.max(LOOK_MS, 2 * pauseMs));
                 CompletableFuture<Void> next = new CompletableFuture<>();

@@ -20,7 +20,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.OptionalLong;
@@ -50,7 +49,6 @@ public class StreamAppendResource {
     @LimitedRoles(Scope.WRITES_NAME)
     public CompletionStage<Response> append(
             @PathParam("name") String name,
-            @Context UriInfo uri,
             @Context HttpHeaders headers,
             @Context HttpServletRequest http,
             InputStream body)
@@ -59,6 +57,6 @@ public class StreamAppendResource {
         OptionalLong expected = AppendCondition.ofStream(
                 AppendResource.header(headers, HttpHeaders.IF_MATCH),
                 AppendResource.header(headers, HttpHeaders.IF_NONE_MATCH));
-        return log.decodeAndSubmit(StreamNames.require(name), expected, uri, headers, http, body);
+        return log.decodeAndSubmit(StreamNames.require(name), expected, http, body);
     }
 }
