@@ -60,6 +60,8 @@
          Each mutant has its own copy of the classes, which would fill the default cache of compiled code.
          Without "nodelay", the JDK's HTTP server takes 40 ms for each answer of a stub. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC -Dsun.net.httpserver.nodelay=true</argLine>
+    <!-- The tests of the client and of the commands wait for much of their time. -->
+    <client.forks>3</client.forks>
     <integration.forks>1</integration.forks>
     <!-- Benchmarks need the optimizing compiler. -->
     <integration.options/>
@@ -349,6 +351,7 @@
         <cyclonedx.skip>false</cyclonedx.skip>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
+        <client.forks>2</client.forks>
         <integration.forks>1</integration.forks>
         <integration.options>-XX:TieredStopAtLevel=1</integration.options>
       </properties>

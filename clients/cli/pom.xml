@@ -20,8 +20,7 @@
     <source.folder>src</source.folder>
     <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-    <!-- One class of tests takes as long as all the others. -->
-    <forkCount>2</forkCount>
+    <forkCount>${client.forks}</forkCount>
   </properties>
 
   <dependencies>

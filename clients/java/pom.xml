@@ -119,7 +119,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludesFile>src/test/inapplicable-tests.txt</excludesFile>
-          <forkCount>2</forkCount>
+          <forkCount>${client.forks}</forkCount>
         </configuration>
       </plugin>
       <!-- After the compilation, for the jar of sources. -->

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentsTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(#[^)]*)?\\)");
-    private static final Pattern REFERENCE = Pattern.compile("\\b(docs/[a-z-]+\\.md|[A-Z]+\\.md)(#[a-z-]+)?");
+    private static final Pattern REFERENCE =
+            Pattern.compile("(?<!META-INF/)\\b(docs/[a-z-]+\\.md|[A-Z]+\\.md)(#[a-z-]+)?");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
     static Stream<Path> pages() throws IOException {
