@@ -208,7 +208,7 @@ final class ElectionRules {
         if (election != null) {
             return new ContinueElection(election, startedMs, isLate);
         }
-        askAgainIfTooEarly();
+        dropPreVoteIfTooEarly();
         if (preVote != null) {
             return countPreVotes(preVote, isLate);
         }
@@ -451,7 +451,7 @@ final class ElectionRules {
     }
 
     /** The last heartbeat may have reached another member a moment later. So the first refusal for a primary is not final. */
-    private void askAgainIfTooEarly() {
+    private void dropPreVoteIfTooEarly() {
         if (preVote != null && mayAskAgain && preVote.hasMetPrimary()) {
             mayAskAgain = false;
             preVote = null;

@@ -204,7 +204,8 @@ public final class Leadership implements Replica.Listener {
     }
 
     private void tickAsPrimary(Optional<String> unhealthy) {
-        if (rules.leads()) {
+        boolean wasPaused = rules.leads();
+        if (wasPaused) {
             parts.replication().callAgain();
         }
         recordPrimary(); // the testing API creates a new log and epoch without an event
@@ -221,7 +222,7 @@ public final class Leadership implements Replica.Listener {
 
     private void tickAsSecondary(Optional<String> unhealthy) {
         probePrimary(Suspicion.TICK);
-        logLostPrimary();
+        noticeLostPrimary();
         recordPrimary();
         membership.recordChanges();
         run(rules.next(unhealthy.isEmpty()));
@@ -319,7 +320,7 @@ public final class Leadership implements Replica.Listener {
                         }));
     }
 
-    private void logLostPrimary() {
+    private void noticeLostPrimary() {
         OptionalLong silentMs = rules.detectLostPrimary();
         // The primary sends nothing to a removed node.
         if (silentMs.isPresent() && membership.exclusion().isEmpty() && lostPrimaryWarnings.tryAttempt()) {

@@ -114,7 +114,7 @@ public class Appends {
 
     /**
      * Stores the appends if this node is the primary, and forwards them otherwise. If a fail-over spoils that attempt, the
-     * node that the client has called tries again.
+     * node that the client has called tries again, unless that could store an append twice.
      *
      * @return never completes exceptionally
      */
