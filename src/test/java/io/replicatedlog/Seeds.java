@@ -1,6 +1,7 @@
 package io.replicatedlog;
 
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs a randomised test once for each of many seeds. A failure names its seed; {@code mvn test -Dseed=42} runs only that
@@ -19,12 +20,17 @@ public final class Seeds {
 
     /** Runs with the seeds from 0 to {@code count - 1}, unless the system properties say otherwise. */
     public static void each(int count, Run run) {
+        each(count, () -> false, run);
+    }
+
+    /** @param needsMore whether a build that leaves seeds out must run the next one, too */
+    public static void each(int count, BooleanSupplier needsMore, Run run) {
         String only = System.getProperty("seed", "");
         if (!only.isEmpty()) {
             one(Long.parseLong(only), run);
             return;
         }
-        for (long seed = 0; seed < of(count); seed++) {
+        for (long seed = 0; seed < of(count) || seed < count && needsMore.getAsBoolean(); seed++) {
             one(seed, run);
         }
     }

@@ -21,7 +21,8 @@ class SimulationTest {
     @EnumSource
     void shouldKeepAllGuarantees(Kind kind) {
         List<Simulation.Report> reports = new ArrayList<>();
-        Seeds.each(SEEDS, random -> reports.add(Simulation.run(kind, random)));
+        // Faults keep some clusters from reading at all, so a few seeds may not be enough.
+        Seeds.each(SEEDS, () -> !haveRead(reports), random -> reports.add(Simulation.run(kind, random)));
 
         Map<Fault, Long> faults = new EnumMap<>(Fault.class);
         reports.forEach(report -> report.faults().forEach((fault, count) -> faults.merge(fault, count, Long::sum)));
@@ -36,10 +37,12 @@ class SimulationTest {
                 reads / reports.size(),
                 faults);
         assertThat(acknowledged).isPositive();
-        if (reports.size() >= SEEDS) { // faults keep most clusters of some kinds from reading at all
-            assertThat(reads).isPositive();
-            assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
-        }
+        assertThat(reads).isPositive();
+        assertThat(sum(reports, Simulation.Report::entriesRead)).isPositive();
+    }
+
+    private static boolean haveRead(List<Simulation.Report> reports) {
+        return sum(reports, Simulation.Report::reads) > 0 && sum(reports, Simulation.Report::entriesRead) > 0;
     }
 
     private static long sum(List<Simulation.Report> reports, ToLongFunction<Simulation.Report> count) {
