@@ -5,12 +5,14 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the consumer "billing" until it has handled a number of entries, and prints their offsets. Run by ./record with the
- * jar of the release: java Consume.java URL ENTRIES
+ * jar of the release: TOKEN=… java Consume.java URL ENTRIES
  */
 public class Consume {
     public static void main(String[] arguments) throws InterruptedException {
         CountDownLatch left = new CountDownLatch(Integer.parseInt(arguments[1]));
-        try (LogClient log = LogClient.of(arguments[0]);
+        try (LogClient log = LogClient.builder(arguments[0])
+                        .token(() -> System.getenv("TOKEN"))
+                        .build();
                 LogConsumer billing = log.consume("billing", "order-*", entry -> {
                     System.out.println(entry.offset());
                     left.countDown();

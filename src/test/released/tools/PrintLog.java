@@ -17,7 +17,9 @@ public class PrintLog {
                         Long.toString(entry.offset()),
                         Long.toString(entry.epoch()),
                         Long.toString(entry.timestamp()),
-                        Integer.toString(entry.group()),
+                        entry.group()
+                                + (entry.kind() == Entry.Kind.MESSAGE ? "" : "," + entry.kind())
+                                + (entry.writer().isEmpty() ? "" : ",by=" + entry.writer()),
                         (entry.key().isEmpty() ? "-" : entry.key()) + (entry.stream().isEmpty() ? "" : "@" + entry.stream()),
                         entry.message()));
             }

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
  */
 public class Relay {
 
-    private static final Set<Integer> MAGICS = Set.of(0x524C4237, 0x524C4238);
+    private static final Set<Integer> MAGICS = Set.of(0x524C4237, 0x524C4238, 0x524C4239);
     private static final int MAX_EXAMPLE_BYTES = 16 * 1024;
     private static final Pattern MEMBER = Pattern.compile("\"([A-Za-z]+)\":");
     private static final Set<String> OF_THE_CONNECTION =

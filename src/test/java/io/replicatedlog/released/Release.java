@@ -6,7 +6,8 @@ import java.nio.file.Path;
 public enum Release {
     BEFORE_STREAMS("197f5b3"),
     WITH_STREAMS("67b963b"),
-    WITH_CONSUMERS("0b6fb25");
+    WITH_CONSUMERS("0b6fb25"),
+    WITH_ERASURES("2b20664");
 
     private final String commit;
 
@@ -21,6 +22,11 @@ public enum Release {
     /** Returns whether the release writes records of version 2, and keeps its index of streams in RocksDB. */
     public boolean hasRecordsOfVersion2() {
         return compareTo(WITH_CONSUMERS) >= 0;
+    }
+
+    /** Returns whether the release writes records of version 3, which have writers and erasures. */
+    public boolean hasRecordsOfVersion3() {
+        return compareTo(WITH_ERASURES) >= 0;
     }
 
     /** A file or a folder of this release's recording. */

@@ -37,7 +37,8 @@ class SettingsTest {
     private static final Pattern OF_THE_SERVER =
             Pattern.compile("<variable name=\"((?:replicatedlog|otel)\\.[^\"]+)|\\$\\{(?:env\\.)?([A-Z][A-Z_]+)");
     private static final Pattern OF_A_SCRIPT = Pattern.compile("\\$\\{?([A-Z][A-Z_]+)\\b");
-    private static final Set<String> OF_BASH = Set.of("BASH_SOURCE", "HOME", "PATH", "PWD", "SECONDS");
+    private static final Set<String> OF_BASH = Set.of(
+            "BASH", "BASH_COMMAND", "BASH_REMATCH", "BASH_SOURCE", "EPOCHREALTIME", "HOME", "PATH", "PWD", "RANDOM", "SECONDS");
 
     @Test
     void shouldStillReadEveryPropertyOfANode() {
