@@ -6,7 +6,7 @@
 
   <groupId>io.replicatedlog</groupId>
   <artifactId>replicated-log-parent</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <name>Replicated Log Parent</name>
@@ -51,8 +51,9 @@
     <!-- That of the runtime, which wins where telemetry is on. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>
 
-    <!-- Tests. The profile "exhaustive" runs all of them. -->
-    <excluded.groups>exhaustive</excluded.groups>
+    <!-- Tests. The profile "exhaustive" runs all of them, and "gate" those of .ci/run. -->
+    <unit.groups>!exhaustive</unit.groups>
+    <integration.groups/>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
     <seeds.percent>10</seeds.percent>
@@ -237,7 +238,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
-            <excludedGroups>${excluded.groups}</excludedGroups>
+            <groups>${unit.groups}</groups>
             <systemPropertyVariables>
               <seeds.percent>${seeds.percent}</seeds.percent>
               <!-- With the default, each use of a key store takes a tenth of a second. -->
@@ -347,11 +348,22 @@
     <profile>
       <id>exhaustive</id>
       <properties>
-        <excluded.groups/>
+        <unit.groups/>
         <cyclonedx.skip>false</cyclonedx.skip>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
         <client.forks>2</client.forks>
+        <integration.forks>1</integration.forks>
+        <integration.options>-XX:TieredStopAtLevel=1</integration.options>
+      </properties>
+    </profile>
+    <profile>
+      <id>gate</id>
+      <properties>
+        <unit.groups>!exhaustive | gate</unit.groups>
+        <integration.groups>gate</integration.groups>
+        <integration.tests>**/*IT.java</integration.tests>
+        <seeds.percent>100</seeds.percent>
         <integration.forks>1</integration.forks>
         <integration.options>-XX:TieredStopAtLevel=1</integration.options>
       </properties>

@@ -8,7 +8,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>replicated-log</artifactId>
@@ -350,7 +350,7 @@
               <target>
                 <sync todir="${project.build.outputDirectory}">
                   <fileset dir="../store/target/classes"/>
-                  <preserveintarget excludes="io/replicatedlog/log/** io/replicatedlog/identity/** io/replicatedlog/backup/**"/>
+                  <preserveintarget excludes="io/replicatedlog/log/** io/replicatedlog/identity/** io/replicatedlog/backup/** io/replicatedlog/calls/**"/>
                 </sync>
               </target>
             </configuration>
@@ -448,6 +448,7 @@
           <forkCount>${integration.forks}</forkCount>
           <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
           <skipTests>${skipTests}</skipTests>
+          <groups>${integration.groups}</groups>
           <includes>
             <include>${integration.tests}</include>
           </includes>
@@ -567,6 +568,24 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- A build without tests makes no test jar. -->
+    <profile>
+      <id>tests-of-the-store</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-store</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
     </profile>
     <!-- ShopIT needs the connector. So does `mvn liberty:dev`, which resolves the shop's dependencies although it skips the shop.
          ./cluster builds without it. -->

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.replicatedlog</groupId>
     <artifactId>replicated-log-parent</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0-SNAPSHOT</version>
   </parent>
 
   <artifactId>replicated-log-store</artifactId>
@@ -17,5 +17,41 @@
 
   <properties>
     <source.folder>src</source.folder>
+    <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.jetbrains.lincheck</groupId>
+      <artifactId>lincheck</artifactId>
+      <version>${lincheck.version}</version>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Lincheck extends the boot class path, about which a JVM that shares classes prints a warning. -->
+          <argLine>-Xshare:off @{argLine}</argLine>
+          <forkCount>2</forkCount>
+        </configuration>
+      </plugin>
+      <!-- The server's tests use SimulatedDisk and the samples, and mutants name tests of this module. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -14,7 +14,6 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaConstructor;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
@@ -47,14 +46,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which packages may use each other, what the classes of a node may depend on, and which names no class has. */
-@AnalyzeClasses(packages = "io.replicatedlog", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(packages = "io.replicatedlog", importOptions = WithoutTests.class)
 class ArchitectureTest {
 
     private static final String ROOT = "io.replicatedlog.";
 
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages("io.replicatedlog");
+    private static final JavaClasses CLASSES =
+            new ClassFileImporter().withImportOption(new WithoutTests()).importPackages("io.replicatedlog");
 
     /** The package that holds the others. */
     private static final String NODE = "";
@@ -66,17 +64,23 @@ class ArchitectureTest {
         DEPENDENCIES.put("client", List.of());
         DEPENDENCIES.put("log", List.of());
         DEPENDENCIES.put("identity", List.of("log"));
-        DEPENDENCIES.put("backup", List.of("identity", "log"));
+        DEPENDENCIES.put("calls", List.of());
+        DEPENDENCIES.put("backup", List.of("identity", "log", "calls"));
         DEPENDENCIES.put("tracing", List.of());
+        DEPENDENCIES.put("time", List.of());
+        DEPENDENCIES.put("settings", List.of("log"));
+        DEPENDENCIES.put("threads", List.of("time"));
         DEPENDENCIES.put("runtime", List.of("log"));
-        DEPENDENCIES.put("access", List.of("runtime", "log"));
-        DEPENDENCIES.put("reading", List.of("runtime", "log"));
-        DEPENDENCIES.put("streams", List.of("reading", "runtime", "log"));
-        DEPENDENCIES.put("protocol", List.of("runtime", "identity", "log", "tracing"));
-        DEPENDENCIES.put("heartbeat", List.of("protocol", "identity", "runtime", "tracing"));
-        DEPENDENCIES.put("storage", List.of("protocol", "identity", "reading", "runtime", "log"));
-        DEPENDENCIES.put("secondary", List.of("storage", "protocol", "identity", "reading", "runtime", "log"));
-        DEPENDENCIES.put("idempotency", List.of("runtime", "log"));
+        DEPENDENCIES.put("tls", List.of("settings"));
+        DEPENDENCIES.put("access", List.of("runtime", "log", "settings", "time"));
+        DEPENDENCIES.put("reading", List.of("runtime", "log", "threads", "time"));
+        DEPENDENCIES.put("streams", List.of("reading", "log", "threads", "time"));
+        DEPENDENCIES.put("protocol", List.of("identity", "log", "tracing", "tls", "settings"));
+        DEPENDENCIES.put("heartbeat", List.of("protocol", "identity", "runtime", "tracing", "settings", "time"));
+        DEPENDENCIES.put(
+                "storage", List.of("protocol", "identity", "reading", "runtime", "log", "threads", "settings", "time"));
+        DEPENDENCIES.put("secondary", List.of("storage", "protocol", "identity", "reading", "log", "time"));
+        DEPENDENCIES.put("idempotency", List.of("runtime", "log", "threads", "time"));
         DEPENDENCIES.put(
                 "primary",
                 List.of(
@@ -89,11 +93,23 @@ class ArchitectureTest {
                         "reading",
                         "runtime",
                         "log",
-                        "tracing"));
-        DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "identity", "runtime", "log"));
+                        "tracing",
+                        "threads",
+                        "time"));
+        DEPENDENCIES.put("retention", List.of("primary", "storage", "protocol", "identity", "runtime", "log", "time"));
         DEPENDENCIES.put(
                 "erasure",
-                List.of("retention", "primary", "storage", "identity", "streams", "reading", "runtime", "log"));
+                List.of(
+                        "retention",
+                        "primary",
+                        "storage",
+                        "identity",
+                        "streams",
+                        "reading",
+                        "runtime",
+                        "log",
+                        "settings",
+                        "time"));
         DEPENDENCIES.put(
                 "election",
                 List.of(
@@ -105,7 +121,8 @@ class ArchitectureTest {
                         "identity",
                         "reading",
                         "runtime",
-                        "log"));
+                        "log",
+                        "time"));
         DEPENDENCIES.put(
                 NODE,
                 List.of(
@@ -123,8 +140,12 @@ class ArchitectureTest {
                         "reading",
                         "runtime",
                         "log",
-                        "tracing"));
-        DEPENDENCIES.put("http", List.of("reading", "runtime", "log"));
+                        "tracing",
+                        "tls",
+                        "threads",
+                        "settings",
+                        "time"));
+        DEPENDENCIES.put("http", List.of("reading", "log", "threads", "settings", "time"));
         DEPENDENCIES.put(
                 "api",
                 List.of(
@@ -144,7 +165,11 @@ class ArchitectureTest {
                         "reading",
                         "runtime",
                         "log",
-                        "tracing"));
+                        "tracing",
+                        "tls",
+                        "threads",
+                        "settings",
+                        "time"));
         DEPENDENCIES.put(
                 "lifecycle",
                 List.of(
@@ -158,8 +183,14 @@ class ArchitectureTest {
                         "protocol",
                         "identity",
                         "runtime",
-                        "log"));
+                        "log",
+                        "tls",
+                        "threads",
+                        "settings",
+                        "time"));
         DEPENDENCIES.put("health", List.of("election", "runtime"));
+        DEPENDENCIES.put(
+                "consumers", List.of("identity", "log", "primary", "reading", "runtime", "streams", "threads", "time"));
         DEPENDENCIES.put(
                 "metrics",
                 List.of(
@@ -172,10 +203,25 @@ class ArchitectureTest {
                         "streams",
                         "reading",
                         "runtime",
-                        "log"));
+                        "log",
+                        "consumers",
+                        "tls",
+                        "threads",
+                        "settings",
+                        "time"));
         DEPENDENCIES.put(
                 "testing",
-                List.of("api", "election", "primary", "secondary", "heartbeat", "protocol", "identity", "runtime"));
+                List.of(
+                        "api",
+                        "election",
+                        "primary",
+                        "secondary",
+                        "heartbeat",
+                        "protocol",
+                        "identity",
+                        "runtime",
+                        "threads",
+                        "settings"));
     }
 
     /** Annotated as beans, the system's clock, a wait of less than a millisecond, and names of the platform's exceptions. */
@@ -183,7 +229,7 @@ class ArchitectureTest {
             "runtime.Liveness",
             "runtime.ReadOnlyMode",
             "tracing.Tracing",
-            "runtime.Clock",
+            "time.Clock",
             "primary.BatchDelay",
             "protocol.Failure");
 

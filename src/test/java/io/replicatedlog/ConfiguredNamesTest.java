@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.replicatedlog.protocol.CallTimeout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,9 +20,8 @@ class ConfiguredNamesTest {
 
     private static final String ROOT = "io.replicatedlog";
     private static final Path WEB_XML = Path.of("src/main/webapp/WEB-INF/web.xml");
-    private static final JavaClasses OURS = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(ROOT);
+    private static final JavaClasses OURS =
+            new ClassFileImporter().withImportOption(new WithoutTests()).importPackages(ROOT);
 
     @Test
     void shouldConfigureEveryTimeout() {

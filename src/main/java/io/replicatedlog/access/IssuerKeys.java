@@ -1,7 +1,7 @@
 package io.replicatedlog.access;
 
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -2,8 +2,8 @@ package io.replicatedlog.access;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.runtime.AccessFiles;
-import io.replicatedlog.runtime.ConfigurationException;
+import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.settings.ConfigurationException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.replicatedlog.access;
 
 import io.replicatedlog.access.AccessRefusedException.Reason;
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.time.Clock;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;

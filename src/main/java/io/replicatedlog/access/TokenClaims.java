@@ -2,7 +2,7 @@ package io.replicatedlog.access;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
-import io.replicatedlog.runtime.RoleSettings;
+import io.replicatedlog.settings.RoleSettings;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;

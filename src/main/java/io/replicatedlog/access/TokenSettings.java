@@ -3,10 +3,10 @@ package io.replicatedlog.access;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import com.nimbusds.jose.JWSAlgorithm;
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.ConfigurationException;
-import io.replicatedlog.runtime.Scheduler;
-import io.replicatedlog.runtime.Settings;
+import io.replicatedlog.settings.ConfigurationException;
+import io.replicatedlog.settings.Settings;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.util.Locale;

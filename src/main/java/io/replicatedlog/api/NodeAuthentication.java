@@ -2,7 +2,7 @@ package io.replicatedlog.api;
 
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -7,7 +7,7 @@ import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.time.Clock;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.replicatedlog.protocol.ReadIndex;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.TooManyReadersException;
 import io.replicatedlog.reading.WaitingReaders;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Scheduler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

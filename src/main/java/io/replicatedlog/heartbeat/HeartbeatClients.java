@@ -5,7 +5,7 @@ import static io.replicatedlog.tracing.Tracing.untraced;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.runtime.Liveness;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.json.JsonObject;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;

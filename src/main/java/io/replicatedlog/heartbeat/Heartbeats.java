@@ -5,7 +5,7 @@ import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.identity.Member;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

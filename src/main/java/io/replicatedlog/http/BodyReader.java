@@ -2,7 +2,7 @@ package io.replicatedlog.http;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.replicatedlog.runtime.BodyHeap;
+import io.replicatedlog.settings.BodyHeap;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.SocketTimeoutException;

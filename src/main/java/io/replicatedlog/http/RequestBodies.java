@@ -1,8 +1,8 @@
 package io.replicatedlog.http;
 
-import io.replicatedlog.runtime.BodyHeap;
-import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.settings.BodyHeap;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -1,7 +1,7 @@
 package io.replicatedlog.http;
 
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.threads.NodeThreads;
+import io.replicatedlog.time.Clock;
 import jakarta.inject.Inject;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ReadListener;

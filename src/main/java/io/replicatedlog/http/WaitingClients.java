@@ -1,6 +1,6 @@
 package io.replicatedlog.http;
 
-import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -2,12 +2,12 @@ package io.replicatedlog.lifecycle;
 
 import io.replicatedlog.access.Revocations;
 import io.replicatedlog.access.TokenSettings;
-import io.replicatedlog.protocol.TlsStores;
-import io.replicatedlog.runtime.AccessFiles;
-import io.replicatedlog.runtime.ConfigurationException;
-import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.runtime.Ports;
-import io.replicatedlog.runtime.Settings;
+import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.settings.ConfigurationException;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.Ports;
+import io.replicatedlog.settings.Settings;
+import io.replicatedlog.tls.TlsStores;
 import java.util.function.Supplier;
 
 /** Checks the files and ports that settings name, before the node opens its log or calls other nodes. */

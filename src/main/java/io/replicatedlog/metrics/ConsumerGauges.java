@@ -2,32 +2,18 @@ package io.replicatedlog.metrics;
 
 import static io.replicatedlog.primary.ReplicationMeters.described;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
-import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.identity.Epoch;
-import io.replicatedlog.log.ReplicatedLogException;
-import io.replicatedlog.metrics.ConsumerSurvey.Consumer;
-import io.replicatedlog.metrics.ConsumerSurvey.Result;
-import io.replicatedlog.primary.Append;
-import io.replicatedlog.primary.AppendIntake;
-import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.reading.ShownRecords;
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.NodeThreads;
-import io.replicatedlog.runtime.WakeableTask;
-import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.consumers.ConsumerSurvey;
+import io.replicatedlog.consumers.ConsumerSurvey.Consumer;
+import io.replicatedlog.consumers.ConsumerSurvey.Result;
+import io.replicatedlog.consumers.ConsumerWatch;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.UUID;
-import java.util.logging.Logger;
 import org.eclipse.microprofile.metrics.MetricID;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
@@ -35,10 +21,6 @@ import org.eclipse.microprofile.metrics.Tag;
 /** Publishes the latest {@link ConsumerSurvey} of the primary. One task writes; a scrape reads no log. */
 @ApplicationScoped
 public class ConsumerGauges {
-
-    private static final Logger LOG = Logger.getLogger(ConsumerGauges.class.getName());
-
-    static final long PERIOD_MS = 5_000;
 
     private static final String POSITION = "replicatedlog.consumer.position";
     private static final String UNREAD = "replicatedlog.consumer.unread.age.seconds";
@@ -58,67 +40,18 @@ public class ConsumerGauges {
     private volatile Map<MetricID, Number> values = Map.of();
     private volatile boolean isComplete = true;
 
-    /** The survey, and the epoch in which this node has begun it. */
-    private ConsumerSurvey survey;
-
-    private Optional<Epoch> surveyed = Optional.empty();
-
     @Inject
-    private ShownRecords shown;
-
-    @Inject
-    private AppendIntake intake;
-
-    @Inject
-    private NodeThreads threads;
+    private ConsumerWatch consumers;
 
     @Inject
     private MetricRegistry registry;
-
-    @Inject
-    private NamedStreams streams;
-
-    @Inject
-    private PrimaryLog primaryLog;
 
     void start(@Observes @Priority(APPLICATION) Startup startup) {
         registry.gauge(
                 described(
                         "replicatedlog.consumers.unmeasured", "1 while the age of some consumer's entries is unknown"),
                 () -> isComplete ? 0 : 1);
-        threads.every(PERIOD_MS, new WakeableTask(threads, () -> publish(result()))::wake);
-    }
-
-    private Result result() {
-        try {
-            Optional<Epoch> epoch = primaryLog.currentEpoch();
-            if (epoch.isEmpty() || !primaryLog.isEstablished()) {
-                return new Result(List.of(), Map.of(), true);
-            }
-            if (!epoch.equals(surveyed)) {
-                surveyed = epoch;
-                UUID logId = epoch.get().logId();
-                survey = new ConsumerSurvey(
-                        shown.log(),
-                        streams,
-                        (stream, message, expected) -> keep(stream, message, expected, logId),
-                        Clock.SYSTEM);
-            }
-            return survey.run();
-        } catch (RuntimeException e) { // the index is being built, or the storage has failed; both are logged
-            LOG.log(FINE, "Cannot read the positions of consumers", e);
-            return new Result(List.of(), Map.of(), false);
-        }
-    }
-
-    private void keep(String stream, String position, long expected, UUID logId) {
-        Append append = Append.ofStream(stream, position, expected, logId);
-        try {
-            intake.append(append, OptionalInt.of((int) PERIOD_MS));
-            LOG.info("A trim has removed the position in " + stream + "; appended it again");
-        } catch (ReplicatedLogException e) { // the consumer has written one, or the log is read-only
-            LOG.log(FINE, "Cannot append a trimmed position again", e);
-        }
+        consumers.onSurvey(this::publish);
     }
 
     private void publish(Result result) {

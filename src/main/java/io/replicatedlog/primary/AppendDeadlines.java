@@ -2,8 +2,8 @@ package io.replicatedlog.primary;
 
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.Scheduler;
 import java.util.OptionalLong;
 import java.util.logging.Logger;
 

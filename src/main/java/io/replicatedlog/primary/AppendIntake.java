@@ -2,10 +2,10 @@ package io.replicatedlog.primary;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.reading.OtherLogException;
-import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.replicatedlog.primary;
 
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.WakeableTask;
+import io.replicatedlog.threads.WakeableTask;
+import io.replicatedlog.time.Clock;
 import java.util.concurrent.Executor;
 
 /**

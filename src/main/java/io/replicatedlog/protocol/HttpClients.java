@@ -1,5 +1,6 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.tls.ServerTls;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.concurrent.Executor;

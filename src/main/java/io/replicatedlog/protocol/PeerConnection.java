@@ -4,7 +4,7 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.json.JsonObject;
 import jakarta.ws.rs.WebApplicationException;

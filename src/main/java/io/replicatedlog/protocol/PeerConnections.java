@@ -1,7 +1,7 @@
 package io.replicatedlog.protocol;
 
 import io.replicatedlog.identity.Member;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -2,8 +2,9 @@ package io.replicatedlog.protocol;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import io.replicatedlog.runtime.ClusterSecret;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.ClusterSecret;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.tls.RestClientTls;
 import jakarta.ws.rs.client.ClientRequestContext;
 import jakarta.ws.rs.client.ClientRequestFilter;
 import jakarta.ws.rs.core.HttpHeaders;

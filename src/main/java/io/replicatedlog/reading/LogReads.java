@@ -3,7 +3,7 @@ package io.replicatedlog.reading;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntrySource.Page;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -135,21 +135,22 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
     }
 
     private Excerpt excerpt(EntrySource source, ReadRequest request, Found found) {
-        Page first = found.page();
-        long end = found.end();
-        boolean isAll = request.from() == ReadRequest.NEWEST || source.hasGaps() && request.isPage();
-        long left = isAll ? 0 : request.limit() - first.entries().size();
-        long timeEnd = Math.max(request.from(), request.times().until(log, end));
-        long until = Math.min(timeEnd, source.endAfter(first.next(), left, Math.min(end, timeEnd)));
+        long until = until(source, request, found);
         long enoughBytes = request.isPage() ? ReadRequest.PAGE_BYTES : Long.MAX_VALUE;
-        return new Excerpt(
-                log,
-                source,
-                first,
-                until,
-                enoughBytes,
-                source.hasGaps() ? until : end,
-                found.isTrimmed(),
-                committed.get());
+        long shownEnd = source.hasGaps() ? until : found.end();
+        return new Excerpt(log, source, found.page(), until, enoughBytes, shownEnd, found.isTrimmed(), committed.get());
+    }
+
+    /** An answer ends with the range of time, the limit of entries or the source, whichever comes first. */
+    private long until(EntrySource source, ReadRequest request, Found found) {
+        long timeEnd = Math.max(request.from(), request.times().until(log, found.end()));
+        long limitEnd = source.endAfter(
+                found.page().next(), entriesAfterFirstPage(source, request, found), Math.min(found.end(), timeEnd));
+        return Math.min(timeEnd, limitEnd);
+    }
+
+    private static long entriesAfterFirstPage(EntrySource source, ReadRequest request, Found found) {
+        boolean isOnePage = request.from() == ReadRequest.NEWEST || source.hasGaps() && request.isPage();
+        return isOnePage ? 0 : request.limit() - found.page().entries().size();
     }
 }

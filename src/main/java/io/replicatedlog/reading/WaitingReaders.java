@@ -1,6 +1,6 @@
 package io.replicatedlog.reading;
 
-import io.replicatedlog.runtime.WakeableTask;
+import io.replicatedlog.threads.WakeableTask;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

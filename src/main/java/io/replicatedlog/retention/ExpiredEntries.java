@@ -6,8 +6,8 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.storage.Note;
+import io.replicatedlog.time.Clock;
 import java.time.Instant;
 import java.util.logging.Logger;
 

@@ -4,8 +4,8 @@ import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.runtime.Clock;
 import io.replicatedlog.storage.Note;
+import io.replicatedlog.time.Clock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,7 +1,6 @@
 /**
- * The node itself: its configuration, its liveness, its read-only flag, and small utilities for all packages. Knows no
- * other node.
+ * The state of the node itself: its liveness, its read-only flag, and its refusals. Knows no other node.
  *
- * <p>Start with {@link io.replicatedlog.runtime.NodeConfig}. Page: {@code docs/configuration.md}.
+ * <p>Start with {@link io.replicatedlog.runtime.ReadOnlyMode}.
  */
 package io.replicatedlog.runtime;

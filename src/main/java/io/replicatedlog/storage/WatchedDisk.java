@@ -2,7 +2,7 @@ package io.replicatedlog.storage;
 
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.DiskFile;
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.time.Clock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;

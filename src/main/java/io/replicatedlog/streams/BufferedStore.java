@@ -1,8 +1,8 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.RetryPause;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.RetryPause;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.Log;
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.time.Clock;
 import java.util.OptionalLong;
 
 /**

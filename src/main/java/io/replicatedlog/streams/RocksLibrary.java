@@ -2,8 +2,8 @@ package io.replicatedlog.streams;
 
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.RetryPause;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.RetryPause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,9 +3,9 @@ package io.replicatedlog.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.runtime.ConfigurationException;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.settings.ConfigurationException;
+import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package io.replicatedlog.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.nimbusds.jose.util.JSONObjectUtils;
-import io.replicatedlog.runtime.RoleSettings;
+import io.replicatedlog.settings.RoleSettings;
 import java.text.ParseException;
 import java.util.Map;
 import java.util.Optional;

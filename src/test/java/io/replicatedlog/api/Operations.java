@@ -8,7 +8,7 @@ import static java.util.stream.Collectors.toSet;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.replicatedlog.WithoutTests;
 import io.replicatedlog.api.append.WarmUp;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.protocol.Batch;
@@ -85,7 +85,7 @@ final class Operations {
     /** The operations that {@code META-INF/openapi.yaml} must describe. */
     static List<Operation> described() {
         return new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.replicatedlog").stream()
+                .withImportOption(new WithoutTests()).importPackages("io.replicatedlog").stream()
                         .filter(type -> type.isAnnotatedWith(Path.class) && !type.isInterface())
                         .map(JavaClass::reflect)
                         .filter(resource -> Stream.of(TESTING_API, WarmUp.PATH)

@@ -2,7 +2,7 @@ package io.replicatedlog.api;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.replicatedlog.WithoutTests;
 import io.replicatedlog.api.append.BodyFormats;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public final class Signatures {
 
     private static final List<? extends AnnotatedElement> FORMATS = new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.replicatedlog.api").stream()
+            .withImportOption(new WithoutTests()).importPackages("io.replicatedlog.api").stream()
                     .filter(type ->
                             !type.isInterface() && type.isAssignableTo("io.replicatedlog.api.append.BodyFormat"))
                     .map(JavaClass::reflect)

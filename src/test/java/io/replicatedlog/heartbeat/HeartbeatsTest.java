@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.time.ManualTime;
 import java.net.ConnectException;
 import java.net.URI;
 import java.util.ArrayList;

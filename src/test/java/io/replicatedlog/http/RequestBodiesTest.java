@@ -3,8 +3,8 @@ package io.replicatedlog.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.runtime.NodeConfigReader;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.NodeConfigReader;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

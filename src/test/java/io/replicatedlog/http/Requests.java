@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.runtime.NodeConfigReader;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.NodeConfigReader;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;

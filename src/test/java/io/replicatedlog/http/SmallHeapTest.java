@@ -3,9 +3,9 @@ package io.replicatedlog.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.runtime.BodyHeap;
-import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.runtime.NodeConfigReader;
+import io.replicatedlog.settings.BodyHeap;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.NodeConfigReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

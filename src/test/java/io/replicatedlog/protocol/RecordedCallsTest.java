@@ -31,8 +31,11 @@ class RecordedCallsTest {
     private static final Set<String> OF_EVERY_PROBLEM = Set.of("type", "title", "status", "detail", "appended");
 
     /** Requests of clients, direct or forwarded; they have the form of the public API. */
-    private static final Set<String> FORWARDED =
-            Set.of("POST /api/v1/append", "POST /api/v1/streams/order-1", "POST /api/v1/cluster/primary", "GET /api/v1/cluster");
+    private static final Set<String> FORWARDED = Set.of(
+            "POST /api/v1/append",
+            "POST /api/v1/streams/order-1",
+            "POST /api/v1/cluster/primary",
+            "GET /api/v1/cluster");
 
     private static final String INTERNAL = "/api/v1/internal/";
 

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.runtime.ManualTime;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.SampleStreams;
+import io.replicatedlog.time.ManualTime;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package io.replicatedlog.released;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.replicatedlog.WithoutTests;
 import io.replicatedlog.api.Signatures;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.system.fixture.ApiDescription;
@@ -52,7 +52,7 @@ class HttpApiTest {
     @Test
     void shouldStillHaveEveryResource() {
         List<String> resources = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.replicatedlog").stream()
+                .withImportOption(new WithoutTests()).importPackages("io.replicatedlog").stream()
                         .filter(type -> type.isAnnotatedWith(Path.class) && !type.isInterface())
                         .map(JavaClass::reflect)
                         .filter(resource -> !path(resource).startsWith(WARM_UP))

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.replicatedlog.WithoutTests;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Member;
@@ -33,7 +33,7 @@ class JavaApiTest {
     @Test
     void shouldStillHaveEveryPublicClassAndMember() {
         List<String> api = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages(CLIENT).stream()
+                .withImportOption(new WithoutTests()).importPackages(CLIENT).stream()
                         .filter(type -> !type.getPackageName().startsWith(NOT_EXPORTED))
                         .filter(type -> !type.isAnonymousClass() && !type.isLocalClass())
                         .map(JavaClass::reflect)

@@ -31,7 +31,7 @@ public record RecordedData(Release release) {
         return release.file("data").resolve(name);
     }
 
-    /** Copies a data directory, so that a test can change it. */
+    /** Copies a data directory or the archive, so that a test can change it. */
     public Path copy(String node, Path to) throws IOException {
         return copyFolder(file(node), to);
     }
@@ -39,6 +39,11 @@ public record RecordedData(Release release) {
     /** Copies an auditor's folder: evidence, both keys, and a receipt with its message. */
     public Path copyAudit(Path to) throws IOException {
         return copyFolder(release.file("audit"), to);
+    }
+
+    /** Copies the directory of {@code init}, as {@code prod}, and its tokens. */
+    public Path copyInit(Path to) throws IOException {
+        return copyFolder(release.file("init"), to);
     }
 
     private static Path copyFolder(Path from, Path to) throws IOException {

@@ -15,6 +15,10 @@ public enum Release {
         this.commit = commit;
     }
 
+    public static Release last() {
+        return values()[values().length - 1];
+    }
+
     public boolean hasStreams() {
         return this != BEFORE_STREAMS;
     }
@@ -24,9 +28,9 @@ public enum Release {
         return compareTo(WITH_CONSUMERS) >= 0;
     }
 
-    /** Returns whether the release writes records of version 3, which have writers and erasures. */
-    public boolean hasRecordsOfVersion3() {
-        return compareTo(WITH_ERASURES) >= 0;
+    /** The version of the identity file, which stands for that of the records. */
+    public int identityVersion() {
+        return compareTo(WITH_ERASURES) >= 0 ? 7 : hasRecordsOfVersion2() ? 6 : 5;
     }
 
     /** A file or a folder of this release's recording. */

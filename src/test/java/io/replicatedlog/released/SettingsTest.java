@@ -3,7 +3,7 @@ package io.replicatedlog.released;
 import static java.util.stream.Collectors.toCollection;
 
 import io.replicatedlog.client.cdi.LogClientProducer;
-import io.replicatedlog.runtime.NodeConfigReader;
+import io.replicatedlog.settings.NodeConfigReader;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import java.io.IOException;
@@ -38,7 +38,16 @@ class SettingsTest {
             Pattern.compile("<variable name=\"((?:replicatedlog|otel)\\.[^\"]+)|\\$\\{(?:env\\.)?([A-Z][A-Z_]+)");
     private static final Pattern OF_A_SCRIPT = Pattern.compile("\\$\\{?([A-Z][A-Z_]+)\\b");
     private static final Set<String> OF_BASH = Set.of(
-            "BASH", "BASH_COMMAND", "BASH_REMATCH", "BASH_SOURCE", "EPOCHREALTIME", "HOME", "PATH", "PWD", "RANDOM", "SECONDS");
+            "BASH",
+            "BASH_COMMAND",
+            "BASH_REMATCH",
+            "BASH_SOURCE",
+            "EPOCHREALTIME",
+            "HOME",
+            "PATH",
+            "PWD",
+            "RANDOM",
+            "SECONDS");
 
     @Test
     void shouldStillReadEveryPropertyOfANode() {

@@ -20,7 +20,7 @@ import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.reading.CommittedOffset;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;

@@ -19,7 +19,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.protocol.VoteRequest;
 import io.replicatedlog.reading.CommittedOffset;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.time.ManualTime;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -129,7 +129,7 @@ class FailOverTimeTest {
     }
 
     private static void forEachSeed(Consumer<Nodes> scenario) {
-        for (int seed = 0; seed < SEEDS; seed++) {
+        for (int seed = Seeds.FIRST; seed < Seeds.FIRST + SEEDS; seed++) {
             int drawn = seed;
             try {
                 Quiet.run(() -> {

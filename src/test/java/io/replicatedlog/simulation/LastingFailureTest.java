@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.erasure.ErasureRequests;
 import io.replicatedlog.log.disk.SimulatedDisk;
-import io.replicatedlog.protocol.CertificateWatch;
-import io.replicatedlog.protocol.TlsStores;
-import io.replicatedlog.runtime.ConfigurationException;
+import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.streams.UnloadableLibrary;
+import io.replicatedlog.tls.CertificateWatch;
+import io.replicatedlog.tls.TlsStores;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

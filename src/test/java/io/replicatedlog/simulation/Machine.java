@@ -1,7 +1,7 @@
 package io.replicatedlog.simulation;
 
-import io.replicatedlog.runtime.Clock;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Clock;
+import io.replicatedlog.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.consumers.SampleSurvey;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.metrics.SampleSurvey;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.WriteQuorum;

@@ -5,7 +5,7 @@ import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.ReadableEnd;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.time.ManualTime;
 import java.util.Optional;
 import java.util.UUID;
 

@@ -10,7 +10,7 @@ import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

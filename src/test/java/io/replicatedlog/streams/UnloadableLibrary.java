@@ -2,7 +2,7 @@ package io.replicatedlog.streams;
 
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Health;
@@ -17,9 +18,9 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.protocol.Acknowledgement;
-import io.replicatedlog.runtime.NodeConfig;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.inject.Inject;
 import java.io.File;
 import java.util.List;
@@ -41,6 +42,7 @@ import org.rocksdb.util.Environment;
 /** The application of the build on a managed Liberty; the tests run inside it, with its beans injected. */
 @ExtendWith(ArquillianExtension.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Gate
 class WiringIT {
 
     @Inject

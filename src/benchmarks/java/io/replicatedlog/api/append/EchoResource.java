@@ -6,7 +6,7 @@ import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.http.BodyReader;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.primary.PendingAppends.Outcome;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.Resource;
 import jakarta.annotation.security.RolesAllowed;

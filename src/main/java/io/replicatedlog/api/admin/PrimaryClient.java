@@ -5,7 +5,7 @@ import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.identity.Member;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;

@@ -9,7 +9,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.ReplicationRefusedException;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.MediaType;

@@ -9,7 +9,7 @@ import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.primary.PrimaryLog;
-import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -6,7 +6,7 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.primary.Append;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;
 import java.nio.ByteBuffer;

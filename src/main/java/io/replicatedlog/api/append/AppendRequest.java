@@ -9,7 +9,7 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.WriteQuorum;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -11,7 +11,7 @@ import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.RequestBodies;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -1,6 +1,6 @@
 package io.replicatedlog.api.append;
 
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import java.util.function.UnaryOperator;
 
 /**

@@ -6,7 +6,7 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.primary.AppendStreams;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.Dependent;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;

@@ -4,7 +4,7 @@ import io.replicatedlog.api.Reads;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.Dependent;
 import jakarta.json.stream.JsonParser.Event;
 import jakarta.ws.rs.Consumes;

@@ -10,7 +10,7 @@ import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.primary.WriteQuorum;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.net.URI;

@@ -5,7 +5,7 @@ import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Shutdown;
-import io.replicatedlog.runtime.Scheduler;
+import io.replicatedlog.time.Scheduler;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;

@@ -7,7 +7,7 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.WireJson;
 import io.replicatedlog.runtime.LogText;
-import io.replicatedlog.runtime.OnceAMinute;
+import io.replicatedlog.time.OnceAMinute;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.Json;

@@ -1,6 +1,6 @@
 package io.replicatedlog.api.peer;
 
-import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.threads.NodeThreads;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;

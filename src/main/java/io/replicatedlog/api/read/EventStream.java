@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.reading.Cursor;
-import io.replicatedlog.runtime.Clock;
+import io.replicatedlog.time.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.OptionalLong;

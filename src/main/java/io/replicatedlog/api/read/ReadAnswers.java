@@ -14,8 +14,8 @@ import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadRequest;
-import io.replicatedlog.runtime.NodeConfig;
-import io.replicatedlog.runtime.NodeThreads;
+import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.threads.NodeThreads;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
@@ -101,19 +101,23 @@ class ReadAnswers {
             Supplier<CompletionStage<Response>> answer) {
         Transfer transfer = Transfer.of(request);
         Permit permit = access.permit(request);
-        // The chain is complete before it begins, so that no step runs on the thread of the request. It begins
-        // on a thread for readers once "ready" is complete; its first step only passes on a failure of "ready".
-        CompletableFuture<Void> begun = new CompletableFuture<>();
-        CompletionStage<?> written = begun.thenCompose(now -> ready)
-                .thenCompose(now -> answer.get())
-                .thenApply(response -> {
+        // All further steps are attached on the thread for readers, so none of them can run on the thread of the
+        // request.
+        return ready.handleAsync(
+                        (now, failure) -> write(ready.thenCompose(same -> answer.get()), suspended, transfer, permit),
+                        threads::writeToReader)
+                .thenCompose(written -> written);
+    }
+
+    /** Writes the response, or its failure. */
+    private static CompletionStage<Response> write(
+            CompletionStage<Response> made, AsyncResponse suspended, Transfer transfer, Permit permit) {
+        return made.thenApply(response -> {
                     permit.requireUnrevoked(); // after a wait for entries
                     return response;
                 })
                 .whenComplete((response, failure) -> suspended.resume(
                         failure == null ? guarded(response, transfer, permit) : ProblemMapper.answer(failure)));
-        ready.whenCompleteAsync((now, failure) -> begun.complete(null), threads::writeToReader);
-        return written;
     }
 
     private static Response guarded(Response response, Transfer transfer, Permit permit) {

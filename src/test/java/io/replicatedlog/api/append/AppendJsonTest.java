@@ -9,7 +9,7 @@ import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Requests;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -10,7 +10,7 @@ import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
 import io.replicatedlog.http.Shutdown;
-import io.replicatedlog.runtime.ManualTime;
+import io.replicatedlog.time.ManualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

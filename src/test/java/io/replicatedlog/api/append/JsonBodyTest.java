@@ -13,7 +13,7 @@ import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

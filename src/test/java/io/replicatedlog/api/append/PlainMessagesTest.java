@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Requests;
-import io.replicatedlog.runtime.NodeConfig;
+import io.replicatedlog.settings.NodeConfig;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

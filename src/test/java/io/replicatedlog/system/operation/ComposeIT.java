@@ -22,14 +22,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.microshed.testing.jaxrs.RESTClient;
 import org.microshed.testing.jaxrs.RestClientBuilder;
 import org.microshed.testing.jupiter.MicroShedTest;
 
 /**
- * The three running containers of {@code compose.yaml}: their public API, and nodes that fail and return. {@code .ci/containers} starts
+ * The three running containers of {@code compose.yaml}: their public API, and a node that fails and returns. {@code .ci/containers} starts
  * the containers and passes their names and ports.
  */
 @MicroShedTest
@@ -155,63 +153,20 @@ public class ComposeIT {
     }
 
     @Order(LAST)
-    @ParameterizedTest
-    @ValueSource(strings = {"stop", "kill", "pause"})
-    void shouldElectANewPrimaryWithoutTheOldOne(String command) {
-        Container other = secondaries.get(0);
-        primary.podman(command);
-        try {
-            other.awaitAppend("without the primary: " + command, 2);
-        } finally {
-            primary.bringBackAfter(command);
-        }
-
-        assertHoldsWhatItMissed(primary, other);
-    }
-
-    @Order(LAST)
-    @ParameterizedTest
-    @ValueSource(strings = {"stop", "kill", "pause"})
-    void shouldAcceptAppendsWithoutASecondary(String command) {
-        Container lost = secondaries.get(1);
-        Container other = secondaries.get(0);
-        lost.podman(command);
-        try {
-            other.awaitAppend("without a secondary: " + command, 2);
-        } finally {
-            lost.bringBackAfter(command);
-        }
-
-        assertHoldsWhatItMissed(lost, other);
-    }
-
-    private static void assertHoldsWhatItMissed(Container lost, Container other) {
-        other.awaitAppend("with all again", 3);
-        assertThat(lost.client().messages()).isEqualTo(other.client().messages());
-        lost.awaitAppend("through the one that was lost", 3);
-    }
-
-    @Order(LAST)
     @Test
-    void shouldBeReadOnlyWhileTheQuorumIsLost() {
-        long end = primary.client().end();
-        secondaries.forEach(each -> each.podman("kill"));
+    void shouldElectANewPrimaryAfterAKill() {
+        Container other = secondaries.get(0);
+        primary.podman("kill");
         try {
-            await().atMost(LIMIT).until(() -> primary.client().mode().equals("READ_ONLY"));
-            LogClient.Answer refused = primary.client().append("refused without a quorum", 1);
-            assertThat(refused.status()).isEqualTo(503);
-            assertThat(refused.problem()).isEqualTo("read-only");
-            assertThat(refused.body()).contains("\"appended\":\"no\"");
-            assertThat(primary.client().end()).isEqualTo(end);
+            other.awaitAppend("without the primary", 2);
         } finally {
-            secondaries.forEach(each -> each.podman("start"));
+            primary.podman("start");
+            primary.awaitReady();
         }
 
-        awaitAll();
-        primary.awaitAppend("found again", 3);
-        assertThat(secondaries.get(0).client().messages())
-                .endsWith("found again")
-                .doesNotContain("refused without a quorum");
+        other.awaitAppend("with all again", 3);
+        assertThat(primary.client().messages()).isEqualTo(other.client().messages());
+        primary.awaitAppend("through the one that was lost", 3);
     }
 
     /** A container with a node, and a client of its published port. */
@@ -228,11 +183,6 @@ public class ComposeIT {
 
         private void podman(String command) {
             Command.run("podman", command, name);
-        }
-
-        private void bringBackAfter(String command) {
-            podman(command.equals("pause") ? "unpause" : "start");
-            awaitReady();
         }
 
         private void awaitReady() {

@@ -3,6 +3,7 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the commands and the Java program of the pages for users. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
+@Gate
 class DocumentsIT {
 
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.Gate;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program whose only dependency is {@code replicated-log-client}: the jar and the POM of the build. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Gate
 class PublishedClientIT {
 
     private static final String JAR = "target/replicated-log-client.jar";

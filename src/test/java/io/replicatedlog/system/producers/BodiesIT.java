@@ -6,11 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -18,14 +16,10 @@ import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.JsonObject;
-import jakarta.ws.rs.PATCH;
-import jakarta.ws.rs.POST;
-import jakarta.ws.rs.PUT;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.lang.reflect.AnnotatedElement;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +46,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * more node runs on the newest Java under {@code /usr/lib/jvm}, or on that of {@code OTHER_JAVA_HOME}. It also sends its own
  * log lines with OTLP, and keeps invalid events by its setting.
  */
+@Gate
 class BodiesIT extends SharedCluster.HealedBeforeEach {
 
     private static final String JSON = "application/json";
@@ -108,7 +103,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             Route.answering("/test/replication_block", "{\n\"Zoë\":1,\"enable\":false}", "{\"enabled\":false}"));
 
     /** The first has no body, the second exists only while a node warms up, and the third deletes the log. */
-    private static final Set<String> NOT_SENT =
+    static final Set<String> NOT_SENT =
             Set.of("/api/v1/internal/read-index", "/api/v1/internal/warm-up", "/api/test/clean");
 
     private static Optional<Path> otherJava;
@@ -142,28 +137,6 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
     @AfterAll
     static void stopOtherNode() {
         other.close();
-    }
-
-    @Test
-    void shouldHaveEveryRouteWithABodyInTheTable() {
-        Stream<String> routes = new ClassFileImporter()
-                .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.replicatedlog").stream()
-                        .filter(type -> type.isAnnotatedWith(jakarta.ws.rs.Path.class) && !type.isInterface())
-                        .map(JavaClass::reflect)
-                        .flatMap(resource -> Stream.of(resource.getDeclaredMethods()))
-                        .filter(method ->
-                                Stream.of(POST.class, PUT.class, PATCH.class).anyMatch(method::isAnnotationPresent))
-                        .map(method -> "/api" + path(method.getDeclaringClass()) + path(method));
-
-        assertThat(routes)
-                .hasSameElementsAs(Stream.concat(
-                                ROUTES.stream().map(route -> route.path().split("\\?")[0]), NOT_SENT.stream())
-                        .toList());
-    }
-
-    private static String path(AnnotatedElement element) {
-        jakarta.ws.rs.Path path = element.getAnnotation(jakarta.ws.rs.Path.class);
-        return path == null ? "" : path.value();
     }
 
     @ParameterizedTest

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events through a secondary, and reads by time and as JSON. {@code EventFormatTest} has the forms of bodies. */
+@Gate
 class IngestIT extends SharedCluster.HealedBeforeEach {
 
     private static final String JSON = "application/json";

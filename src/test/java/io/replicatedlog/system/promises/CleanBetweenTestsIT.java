@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * with each write concern, and compare what the nodes hold. No step waits for the cluster to settle.
  */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Gate
 class CleanBetweenTestsIT {
 
     private static final int PERIOD_MS = 500;

@@ -1,8 +1,8 @@
 package io.replicatedlog.system.promises;
 
-import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.Download;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -22,21 +22,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every condition and key against every route that appends, at the primary and at a secondary: it is checked, or refused. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Gate
 class ConditionsIT extends SharedCluster.HealedBeforeEach {
 
     private static final String JSON = "application/json";
     private static final String LINES = "application/x-ndjson";
 
-    private record Route(String path, String type) {}
+    record Route(String path, String type) {}
 
-    private static final List<Route> ROUTES = List.of(
+    static final List<Route> ROUTES = List.of(
             new Route("/api/v1/append", JSON),
             new Route("/api/v1/append", LINES),
             new Route("/api/v1/streams/{name}", JSON),
             new Route("/api/v1/streams/{name}", LINES));
 
     /** Changes that accept no condition in a header. */
-    private static final Set<String> OTHER_CHANGES = Set.of(
+    static final Set<String> OTHER_CHANGES = Set.of(
             "/api/v1/appends",
             "/api/v1/ingest/{name}",
             "/api/v1/ingest/{name}/v1/logs",
@@ -46,14 +47,14 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/cluster/nodes");
 
     /** Members of an append's body that are not conditions. */
-    private static final Set<String> OTHER_MEMBERS =
+    static final Set<String> OTHER_MEMBERS =
             Set.of("message", "data", "messages", "entries", "stream", "w", "timeoutMs");
 
     /**
      * Headers (separated by {@code &}) or a member of the body, and the status on each of the routes. The stream S has one entry, whose
      * key is K and which ends the log at END. An append is stored exactly if its status is 200.
      */
-    private static final List<Row> TABLE = """
+    static final List<Row> TABLE = """
             If-Match: "END"                                | 200 200 200 200
             If-Match: "0"                                  | 412 412 412 412
             If-Match: "0" & If-Match: "END"                | 200 200 200 200
@@ -81,7 +82,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             "idempotencyKey":"K"                           | 400 400 400 400
             """.lines().map(Row::of).toList();
 
-    private record Row(List<String> parts, List<Integer> statuses) {
+    record Row(List<String> parts, List<Integer> statuses) {
 
         static Row of(String line) {
             String[] columns = line.split(" +\\| ");
@@ -89,29 +90,6 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
                     List.of(columns[0].split(" & ")),
                     Stream.of(columns[1].split(" ")).map(Integer::valueOf).toList());
         }
-    }
-
-    @Test
-    void shouldHaveEveryRouteHeaderAndMemberInTheTable() {
-        List<ApiDescription.Operation> appends = ApiDescription.operations()
-                .filter(one -> !Set.of("GET", "HEAD").contains(one.method()) && !OTHER_CHANGES.contains(one.path()))
-                .toList();
-        Set<String> names = TABLE.stream()
-                .flatMap(row -> row.parts().stream())
-                .map(part -> part.split("[:;]")[0].replace("\"", ""))
-                .collect(toSet());
-
-        assertThat(appends.stream()
-                        .flatMap(one -> one.consumes().keySet().stream().map(type -> new Route(one.path(), type))))
-                .containsExactlyInAnyOrderElementsOf(ROUTES);
-        assertThat(appends).allSatisfy(one -> assertThat(names).containsAll(one.requestHeaders()));
-        assertThat(ApiDescription.DOCUMENT
-                        .getValue("/components/schemas/Append/properties")
-                        .asJsonObject()
-                        .keySet())
-                .filteredOn(member -> !OTHER_MEMBERS.contains(member))
-                .isNotEmpty()
-                .isSubsetOf(names);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Acknowledged entries survive when nodes are killed under load and restart with or without their files. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Gate
 class DurabilityIT extends SharedCluster.HealedBeforeEach {
 
     @Test

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients see of an erasure, at a secondary. */
 @ExtendWith(SharedCluster.class)
+@Gate
 class EraseIT {
 
     private static LibertyCluster cluster;

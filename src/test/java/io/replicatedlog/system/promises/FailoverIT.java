@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.KeyedWriter;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
 /** Automatic fail-over: any node can become the primary. The nodes have the configuration of releases without fail-over. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Gate
 class FailoverIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
@@ -29,10 +30,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Data and backups of every release: a node of this release opens them and appends to them. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Gate
 class LastReleaseIT {
 
     /** The public fields of an entry; the stream is empty for none. */
-    private record Entry(long offset, long epoch, long timestamp, String stream, String message) {
+    private record Entry(
+            long offset, long epoch, long timestamp, String stream, String message, String by, boolean isErased) {
 
         /** @param line in the form of {@link RecordedData#line} */
         static Entry recorded(String line) {
@@ -42,7 +45,9 @@ class LastReleaseIT {
                     Long.parseLong(parts[1]),
                     Long.parseLong(parts[2]),
                     parts[4].replaceFirst("[^@]*@?", ""),
-                    parts[5]);
+                    parts[5],
+                    parts[3].replaceFirst(".*?(,by=|$)", ""),
+                    parts[3].contains(",ERASED"));
         }
 
         static Entry answered(JsonObject entry) {
@@ -51,7 +56,9 @@ class LastReleaseIT {
                     entry.getJsonNumber("epoch").longValue(),
                     entry.getJsonNumber("timestamp").longValue(),
                     entry.getString("stream", ""),
-                    entry.getString("message"));
+                    entry.getString("message"),
+                    entry.getString("by", ""),
+                    entry.getBoolean("erased", false));
         }
     }
 
@@ -193,14 +200,16 @@ class LastReleaseIT {
                 .containsExactlyInAnyOrderElementsOf(streams.keySet());
         assertThat(read(node, "/api/v1/streams/all-trimmed" + fromStart)).isEmpty();
         streams.forEach((name, recorded) -> {
-            assertThat(read(node, "/api/v1/streams/" + name + fromStart)).isEqualTo(recorded);
+            List<Entry> shown =
+                    recorded.stream().filter(entry -> !entry.isErased()).toList();
+            assertThat(read(node, "/api/v1/streams/" + name + fromStart)).isEqualTo(shown);
             assertThat(appendAt(node, name, end(recorded) - 1).status())
                     .as(name)
                     .isEqualTo(412);
             assertThat(appendAt(node, name, end(recorded)).status()).as(name).isEqualTo(200);
             assertThat(read(node, "/api/v1/streams/" + name + fromStart))
-                    .startsWith(recorded.toArray(Entry[]::new))
-                    .hasSize(recorded.size() + 1);
+                    .hasSize(shown.size() + 1)
+                    .satisfies(all -> assertThat(all.subList(0, shown.size())).isEqualTo(shown));
         });
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Refused requests: a primary with narrow limits, whose only secondary never answers. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Gate
 class LonePrimaryIT {
 
     private static final String APPEND = "/api/v1/append";

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.EventClient.Event;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of pages, waiting reads, subscriptions, and the entries that each read level shows. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Gate
 class ReadingIT {
 
     private static final String ENTRIES = "/api/v1/entries";

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LastRelease;
@@ -22,9 +23,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rolling upgrade: nodes of a recorded release and of this one form a cluster, with either of them as the primary. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
@@ -44,8 +47,18 @@ class RollingUpgradeIT {
     /** The expected messages of each stream. */
     private final Map<String, List<String>> streams = Map.of(ORDER, new ArrayList<>(), STOCK, new ArrayList<>());
 
+    @Gate
+    @Test
+    void shouldFormAClusterWithANodeOfTheLastReleaseInEitherRole() throws IOException {
+        shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release.last());
+    }
+
+    static Stream<Release> earlierReleases() {
+        return Stream.of(Release.values()).filter(release -> release != Release.last());
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("earlierReleases")
     void shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release release) throws IOException {
         Map<String, String> released = LastRelease.build(release);
         String cluster = "upgrade-" + release;
@@ -79,7 +92,7 @@ class RollingUpgradeIT {
 
             assertThat(updated.data().resolve("identity"))
                     .content()
-                    .startsWith("replicated-log identity " + (release.hasRecordsOfVersion2() ? 6 : 5));
+                    .startsWith("replicated-log identity " + release.identityVersion());
             if (release.hasRecordsOfVersion2()) {
                 await().untilAsserted(() ->
                         assertThat(old.data().resolve("stream-index/CURRENT")).exists());

@@ -2,6 +2,7 @@ package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.CorruptRecordException;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 /** Replicate calls to a single secondary, including calls that do not come from a primary. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @SideBySide
+@Gate
 class SecondaryIT {
 
     private static final String REPLICATE = "/api/v1/internal/replicate";

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.BitFlip;
 import io.replicatedlog.system.fixture.Download;
 import io.replicatedlog.system.fixture.KeyStores;
@@ -56,7 +55,7 @@ class StreamedAnswersIT {
     private static final String LINES = "application/x-ndjson";
     private static final String EVENTS = "text/event-stream";
 
-    private record Answer(String path, String type) {}
+    record Answer(String path, String type) {}
 
     private static final Answer BACKUP = new Answer("/api/v1/backup", "application/octet-stream");
     private static final Answer LOG_LINES = new Answer("/api/v1/entries", LINES);
@@ -65,7 +64,7 @@ class StreamedAnswersIT {
     /** The node reads this page before it sends the first byte, so only a stop can interrupt it. */
     private static final Answer STREAM_PAGE = new Answer("/api/v1/streams/{name}", JSON);
 
-    private static final List<Answer> STREAMED = List.of(
+    static final List<Answer> STREAMED = List.of(
             BACKUP,
             LOG_LINES,
             LOG_EVENTS,
@@ -76,7 +75,7 @@ class StreamedAnswersIT {
             new Answer("/api/v1/streams/{name}", EVENTS));
 
     /** Documents that are complete before the node sends them. */
-    private static final Set<String> NOT_STREAMED = Set.of(
+    static final Set<String> NOT_STREAMED = Set.of(
             "/api/v1/entries/{offset}",
             "/api/v1/streams",
             "/api/v1/cluster",
@@ -228,16 +227,6 @@ class StreamedAnswersIT {
             }
             case STOP -> node.stop();
         }
-    }
-
-    @Test
-    void shouldHaveEveryAnswerInTheTable() {
-        assertThat(ApiDescription.operations()
-                        .filter(operation ->
-                                operation.method().equals("GET") && !NOT_STREAMED.contains(operation.path()))
-                        .flatMap(operation ->
-                                operation.produces().keySet().stream().map(type -> new Answer(operation.path(), type))))
-                .containsExactlyInAnyOrderElementsOf(STREAMED);
     }
 
     @Test

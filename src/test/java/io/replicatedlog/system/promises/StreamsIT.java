@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.EventClient;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Named streams on real nodes. The simulation checks which entries are in a stream, and conditions. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Gate
 class StreamsIT extends SharedCluster.HealedBeforeEach {
 
     private static final String STREAMS = "/api/v1/streams/";

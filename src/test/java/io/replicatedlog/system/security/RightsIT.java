@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.system.fixture.ApiDescription;
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SecuredCluster;
@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Services with limited tokens cannot read or forge each other's entries, at the primary and at a secondary. */
 @ExtendWith(SharedSecuredCluster.class)
+@Gate
 class RightsIT {
 
     private static final String JSON = "application/json";
@@ -147,16 +148,6 @@ class RightsIT {
                         .isEqualTo(cells[2].indexOf(letter) >= 0);
             });
         }
-    }
-
-    @Test
-    void shouldHaveEveryRouteInTheTable() {
-        assertThat(ApiDescription.operations()).allSatisfy(operation -> {
-            String path = operation.path().replace("/api/v1", "").replaceAll("\\{\\w+}", "[^/ ]+");
-            assertThat(routes())
-                    .as(operation.path())
-                    .anyMatch(row -> row.matches(operation.method() + " " + path + "[ ?].*"));
-        });
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.calls.NodeCall;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,12 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.ProgressLines;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.entries.ExportedEntry;
+import io.replicatedlog.cli.entries.Receipts;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.InputLines;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;

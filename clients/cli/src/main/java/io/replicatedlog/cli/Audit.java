@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.cli.audit.SignerKey;
+import io.replicatedlog.cli.shell.CommandFailure;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 

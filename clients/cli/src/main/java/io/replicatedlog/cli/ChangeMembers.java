@@ -2,6 +2,10 @@ package io.replicatedlog.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Shell;
 import jakarta.json.JsonObject;
 import java.net.URLEncoder;
 import picocli.CommandLine.Command;

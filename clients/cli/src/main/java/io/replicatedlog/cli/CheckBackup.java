@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Archive;
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -5,6 +5,7 @@ import io.replicatedlog.cli.audit.MessageFile;
 import io.replicatedlog.cli.audit.Receipt;
 import io.replicatedlog.cli.audit.VerifierKey;
 import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.cli.shell.Shell;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Callable;

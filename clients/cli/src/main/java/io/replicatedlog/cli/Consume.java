@@ -1,9 +1,13 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.consume.ConsumerLines;
 import io.replicatedlog.cli.consume.EntryPost;
 import io.replicatedlog.cli.consume.EntryProgram;
 import io.replicatedlog.cli.consume.Receiver;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerOptions;

@@ -1,5 +1,8 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;

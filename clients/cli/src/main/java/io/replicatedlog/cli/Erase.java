@@ -1,6 +1,15 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.cli.AdminCalls.Answer;
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.calls.AdminCalls.Answer;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.calls.LoggedErasures;
+import io.replicatedlog.cli.calls.NodeStates;
+import io.replicatedlog.cli.calls.NodeStorage;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.StoredText;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogException;

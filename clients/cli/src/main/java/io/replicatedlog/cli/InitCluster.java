@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.setup.ClusterFiles;
 import io.replicatedlog.cli.setup.NodeAddress;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;

@@ -1,6 +1,8 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Evidence;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.StoredText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;

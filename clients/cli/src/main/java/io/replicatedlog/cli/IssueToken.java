@@ -3,6 +3,8 @@ package io.replicatedlog.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.cli.setup.TokenKey;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.log.StreamName;
 import java.io.IOException;
 import java.nio.file.Path;

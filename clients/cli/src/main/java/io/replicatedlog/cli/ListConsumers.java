@@ -2,6 +2,11 @@ package io.replicatedlog.cli;
 
 import static java.util.stream.Collectors.joining;
 
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerReport;
 import io.replicatedlog.client.consumer.ConsumerStatus;

@@ -1,5 +1,10 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.StreamInfo;
 import java.util.List;

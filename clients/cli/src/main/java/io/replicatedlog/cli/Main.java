@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.cli.node.NodeProcess;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

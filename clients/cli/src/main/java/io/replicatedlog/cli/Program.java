@@ -1,6 +1,9 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

@@ -1,5 +1,9 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Shell;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

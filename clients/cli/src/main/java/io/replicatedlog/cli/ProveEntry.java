@@ -1,6 +1,9 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Evidence;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

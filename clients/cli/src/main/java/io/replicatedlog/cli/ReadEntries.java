@@ -1,6 +1,15 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Archive;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.calls.PageSizes;
+import io.replicatedlog.cli.calls.ReadLevel;
+import io.replicatedlog.cli.entries.ArchivedEntries;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.ReaderWatch;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
@@ -26,10 +35,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "read", description = "Write the committed messages, one on each line.")
 final class ReadEntries implements Callable<Integer> {
 
-    static final int FIRST_PAGE_ENTRIES = 100;
     private static final String ERASED = "(erased)";
-    private static final int MAX_PAGE_ENTRIES = 10_000;
-    private static final long PAGE_CHARS = 4L * 1024 * 1024;
     private static final long FLUSH_PERIOD_MS = 20;
 
     private final Shell shell;
@@ -171,14 +177,15 @@ final class ReadEntries implements Callable<Integer> {
     /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
     private void read(Feed feed, Bookmark first, Lines out) {
         Bookmark last = until == null ? new Bookmark("", Long.MAX_VALUE) : find(feed, until);
-        FeedPage page = feed.read(first, last, FIRST_PAGE_ENTRIES, readLevel.level())
+        FeedPage page = feed.read(first, last, PageSizes.FIRST_PAGE_ENTRIES, readLevel.level())
                 .toCompletableFuture()
                 .join();
         long end = page.committed();
         long start = page.start();
         boolean lacksErased = page.erased();
         while (page.next().offset() < end) {
-            CompletableFuture<FeedPage> next = feed.read(page.next(), last, limitAfter(page), readLevel.level())
+            CompletableFuture<FeedPage> next = feed.read(
+                            page.next(), last, PageSizes.limitAfter(page), readLevel.level())
                     .toCompletableFuture();
             page.entries().forEach(entry -> write(entry, out));
             page = next.join();
@@ -192,17 +199,6 @@ final class ReadEntries implements Callable<Integer> {
                 && (since != null || out.writtenMark().isEmpty())) {
             shell.note("The entries before offset " + start + " are trimmed; --backup reads an archive");
         }
-    }
-
-    /** Keeps pages of long messages small. */
-    static int limitAfter(FeedPage page) {
-        long chars = page.entries().stream()
-                .mapToLong(entry -> entry.message().length())
-                .sum();
-        return page.entries().isEmpty()
-                ? FIRST_PAGE_ENTRIES
-                : (int) Math.min(
-                        MAX_PAGE_ENTRIES, 1 + PAGE_CHARS * page.entries().size() / (chars + 1));
     }
 
     private void follow(Feed feed, Bookmark first, Lines out) throws InterruptedException, ExecutionException {

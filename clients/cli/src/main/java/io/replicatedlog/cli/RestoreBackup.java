@@ -2,6 +2,7 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Archive;
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;

@@ -1,6 +1,8 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
 import picocli.CommandLine.Command;

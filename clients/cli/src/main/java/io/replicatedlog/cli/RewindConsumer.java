@@ -1,5 +1,7 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;

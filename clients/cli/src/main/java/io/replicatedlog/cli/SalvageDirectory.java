@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,6 +1,14 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.calls.NodeStates;
+import io.replicatedlog.cli.calls.NodeStorage;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.cli.shell.Table;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;

@@ -2,6 +2,12 @@ package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.ArchiveException;
 import io.replicatedlog.cli.audit.Words;
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.calls.Age;
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Shell;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;

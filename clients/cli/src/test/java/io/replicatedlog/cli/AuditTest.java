@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.cli.FakeLog.Entry;
+import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.log.RecordFormat;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

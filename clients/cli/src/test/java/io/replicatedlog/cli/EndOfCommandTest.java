@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.cli.Sandbox.Result;
+import io.replicatedlog.cli.entries.ExportedEntry;
+import io.replicatedlog.cli.shell.StandardOutput;
 import java.io.ByteArrayInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.cli.Sandbox.Result;
+import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.entries.ExportedEntry;
+import io.replicatedlog.cli.shell.Shell;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

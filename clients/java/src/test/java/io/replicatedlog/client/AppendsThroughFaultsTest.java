@@ -53,7 +53,8 @@ class AppendsThroughFaultsTest {
     private int sharedRequests;
 
     static IntStream seeds() {
-        return IntStream.range(0, 2 * Integer.getInteger("seeds.percent", 100));
+        int first = Integer.getInteger("seeds.first", 0);
+        return IntStream.range(first, first + 2 * Integer.getInteger("seeds.percent", 100));
     }
 
     @ParameterizedTest

@@ -189,7 +189,10 @@ class ConsumerSimulationTest {
     @Test
     void shouldKeepItsInvariants() {
         Long only = Long.getLong("seed");
-        LongStream seeds = only == null ? LongStream.range(0, Integer.getInteger("seeds", SEEDS)) : LongStream.of(only);
+        long first = Long.getLong("seeds.first", 0);
+        LongStream seeds = only == null
+                ? LongStream.range(first, first + Integer.getInteger("seeds", SEEDS))
+                : LongStream.of(only);
 
         seeds.forEach(
                 seed -> assertThatNoException().as("seed %d", seed).isThrownBy(() -> ConsumerSimulation.run(seed)));
@@ -198,6 +201,7 @@ class ConsumerSimulationTest {
     @ParameterizedTest
     @MethodSource("mutants")
     @Tag("exhaustive")
+    @Tag("mutants")
     void shouldCatch(Mutant mutant, @TempDir Path classes) throws Exception {
         compile(mutant, classes);
         Method run = new MutantLoader(classes)

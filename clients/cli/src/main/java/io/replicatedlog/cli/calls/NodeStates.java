@@ -1,0 +1,73 @@
+package io.replicatedlog.cli.calls;
+
+import io.replicatedlog.cli.calls.AdminCalls.Answer;
+import jakarta.json.JsonArray;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonString;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** Collects the facts that only each node itself knows: its version and its files. Thread-safe. */
+public final class NodeStates {
+
+    /** By the node's own URL. */
+    private final Map<String, Answer> states = new ConcurrentHashMap<>();
+
+    /** The URLs by which the members and the learners know each other. */
+    public static List<String> nodesOf(JsonObject state) {
+        return Stream.concat(texts(state, "members").stream(), texts(state, "learners").stream())
+                .toList();
+    }
+
+    static List<String> texts(JsonObject object, String name) {
+        return object.get(name) instanceof JsonArray array ? array.getValuesAs(JsonString::getString) : List.of();
+    }
+
+    /**
+     * Asks nodes at their own URLs, and at the given ones: either may be unreachable from here. The token goes to no URL with
+     * another scheme than a given one.
+     *
+     * @return completes once each of the nodes has answered, or all calls have ended
+     */
+    public CompletableFuture<Void> ask(AdminCalls calls, List<String> given, List<String> nodes) {
+        List<String> schemes =
+                given.stream().map(url -> URI.create(url).getScheme() + "://").toList();
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        CompletableFuture.allOf(Stream.concat(given.stream(), nodes.stream())
+                        .distinct()
+                        .filter(url -> schemes.stream().anyMatch(url::startsWith))
+                        .map(url -> calls.get(url, AdminCalls.CLUSTER).thenAccept(state -> {
+                            add(state);
+                            if (states.keySet().containsAll(nodes)) {
+                                done.complete(null);
+                            }
+                        }))
+                        .toArray(CompletableFuture<?>[]::new))
+                .whenComplete((all, failure) -> done.complete(null));
+        return done;
+    }
+
+    public void add(Answer state) {
+        if (state.isSuccess()) {
+            states.put(state.body().getString("url", state.node()), state);
+        }
+    }
+
+    /** Empty if the node has not answered. Releases before 0.4.0 do not name their version. */
+    public Optional<String> version(String url) {
+        return Optional.ofNullable(states.get(url)).map(state -> state.body().getString("version", "<0.4.0"));
+    }
+
+    /** The storage of each node that has answered and can erase, in the order of the URLs. */
+    public Map<String, NodeStorage> storages() {
+        Map<String, NodeStorage> storages = new TreeMap<>();
+        states.forEach((url, state) -> NodeStorage.of(state).ifPresent(storage -> storages.put(url, storage)));
+        return storages;
+    }
+}

@@ -1,0 +1,36 @@
+package io.replicatedlog.cli.calls;
+
+import io.replicatedlog.cli.calls.AdminCalls.Answer;
+import jakarta.json.JsonNumber;
+import jakarta.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the files of one node may still have of erased messages. Only that node knows it.
+ *
+ * @param erasedBefore the erasures below this offset have left nothing in the node's log
+ */
+public record NodeStorage(String url, int pendingErasures, long erasedBefore, List<String> keptFiles) {
+
+    /** Empty unless the answer is the state of a node that can erase. */
+    static Optional<NodeStorage> of(Answer state) {
+        if (!(state.body().get("storage") instanceof JsonObject storage
+                && storage.get("erasedBefore") instanceof JsonNumber erasedBefore)) {
+            return Optional.empty();
+        }
+        return Optional.of(new NodeStorage(
+                state.body().getString("url", state.node()),
+                storage.getInt("pendingErasures", 0),
+                erasedBefore.longValue(),
+                NodeStates.texts(storage, "keptFiles")));
+    }
+
+    /** Empty if the node has no such files. */
+    public Optional<String> keptFilesLine() {
+        return keptFiles.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        url + " keeps files that no erasure changes; delete them: " + String.join(", ", keptFiles));
+    }
+}

@@ -1,0 +1,67 @@
+package io.replicatedlog.cli.entries;
+
+import io.replicatedlog.backup.Archive;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasures;
+import io.replicatedlog.log.Records;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Shows the entries of a backup as a node would: by stream and time, and without erased messages. Not thread-safe. */
+public final class ArchivedEntries {
+
+    private final Optional<String> streams;
+    private final Archive.Selection selection;
+    private final Consumer<Entry> receiver;
+    private boolean lacksErased;
+
+    /** @param streams a name, or a prefix and {@code *}; empty for the whole log */
+    public ArchivedEntries(Optional<String> streams, Archive.Selection selection, Consumer<Entry> receiver) {
+        this.streams = streams;
+        this.selection = selection;
+        this.receiver = receiver;
+    }
+
+    /** Fails before the first entry if a part is missing that could have entries of the selection, or their erasures. */
+    public void read(Path backup, Consumer<String> notes) throws IOException {
+        Archive archive = Archive.open(backup);
+        long from = archive.relevantFrom(selection);
+        archive.requireParts(from, notes);
+        if (from < archive.start() && (from > 0 || selection.sinceMs() > Long.MIN_VALUE)) {
+            notes.accept(backup + " starts at offset " + archive.start() + "; it lacks older entries");
+        }
+        Erasures erasures = archive.erasures(from);
+        archive.read(selection, (previousEpoch, records) -> show(erasures.apply(records)));
+    }
+
+    private void show(Records records) {
+        for (long offset = records.first(); offset < records.end(); offset++) {
+            long timestamp = records.timestampAt(offset);
+            if (timestamp < selection.sinceMs()
+                    || timestamp >= selection.untilMs()
+                    || streams.isPresent() && !matches(streams.get(), records.streamAt(offset))) {
+                continue;
+            }
+            if (streams.isPresent() && records.kindAt(offset) == Entry.Kind.ERASED) {
+                lacksErased = true;
+            } else {
+                receiver.accept(records.entryAt(offset));
+            }
+        }
+    }
+
+    /** @param stream {@code null} for none */
+    private static boolean matches(String pattern, String stream) {
+        return stream != null
+                && (pattern.endsWith("*")
+                        ? stream.regionMatches(0, pattern, 0, pattern.length() - 1)
+                        : stream.equals(pattern));
+    }
+
+    /** Returns whether erased entries of the streams were left out. */
+    public boolean lacksErased() {
+        return lacksErased;
+    }
+}

@@ -1,0 +1,179 @@
+package io.replicatedlog.threads;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static java.util.logging.Level.FINE;
+import static java.util.logging.Level.SEVERE;
+
+import io.replicatedlog.time.Scheduler;
+import jakarta.annotation.PostConstruct;
+import jakarta.annotation.PreDestroy;
+import jakarta.annotation.Resource;
+import jakarta.enterprise.concurrent.ManagedExecutorService;
+import jakarta.enterprise.concurrent.ManagedThreadFactory;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.logging.Logger;
+
+/**
+ * Owns all threads of a node; {@code docs/architecture.md} lists them. As an executor and scheduler it uses the server's
+ * threads. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
+ * callers need no handling for that. A scheduled task that throws is logged; a repeated task runs again at its next
+ * time. Each pool, the server's too, grows while its threads are blocked: {@link ElasticPool}. Thread-safe.
+ */
+@ApplicationScoped
+public class NodeThreads implements Executor, Scheduler {
+
+    private static final Logger LOG = Logger.getLogger(NodeThreads.class.getName());
+
+    /**
+     * The least number of the server's threads, with which {@code server.xml} starts. Calls and forces block a few of them.
+     * More threads would only take turns on the processors.
+     */
+    private static final int FEW = 8;
+
+    /** The limit of each pool. A slow sender or reader blocks one thread. */
+    private static final int MAX_THREADS = 2_000;
+
+    private static final int IDLE_S = 10;
+
+    @Resource
+    private ManagedExecutorService executor;
+
+    @Resource
+    private ManagedThreadFactory threadFactory;
+
+    /**
+     * Has one thread, which starts with the node and never ends. The server's own scheduler is not used, because it
+     * drops a task if no thread is free when the task is due.
+     */
+    private ScheduledThreadPoolExecutor timer;
+
+    private ThreadPoolExecutor answering;
+    private ThreadPoolExecutor bodies;
+    private ThreadPoolExecutor reading;
+    private RetryingExecutor readers;
+    private RetryingExecutor threads;
+    private RetryingExecutor answers;
+
+    /** Runs the tasks in place of the server's threads while the node stops. */
+    private ExecutorService replacement;
+
+    private volatile boolean isReplaced;
+
+    @PostConstruct
+    void start() {
+        timer = new ScheduledThreadPoolExecutor(1, threadFactory);
+        timer.setRemoveOnCancelPolicy(true);
+        timer.prestartCoreThread();
+        replacement = Executors.newCachedThreadPool(threadFactory);
+        threads = neverRefusing(executor);
+        int busy = 2 * Runtime.getRuntime().availableProcessors();
+        answering = new ThreadPoolExecutor(busy, busy, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
+        try {
+            answering.prestartAllCoreThreads();
+        } catch (OutOfMemoryError e) {
+            LOG.log(FINE, "The system has no free threads; later tasks start the missing ones", e);
+        }
+        answers = new RetryingExecutor(answering, this::schedule);
+        bodies = new ThreadPoolExecutor(0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
+        reading = new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        reading.allowCoreThreadTimeOut(true);
+        readers = new RetryingExecutor(reading, this::schedule);
+
+        List<ElasticPool> pools = new ArrayList<>();
+        pools.add(new ElasticPool("answers", () -> answering, busy, MAX_THREADS));
+        pools.add(new ElasticPool("readers", () -> reading, busy, MAX_THREADS));
+        ServerPool.behind(executor)
+                .ifPresent(server -> pools.add(new ElasticPool("requests", server, Math.max(FEW, busy), MAX_THREADS)));
+        timer.scheduleWithFixedDelay(() -> pools.forEach(ElasticPool::look), 0, ElasticPool.LOOK_MS, MILLISECONDS);
+    }
+
+    @PreDestroy
+    void stop() {
+        bodies.shutdownNow();
+        reading.shutdownNow().forEach(answers::execute); // the remaining tasks end their streams
+        answering.shutdown();
+        replacement.shutdown();
+        stopTimer();
+    }
+
+    /** An executor that repeats each task that the given one of the server refuses. */
+    public RetryingExecutor neverRefusing(ManagedExecutorService server) {
+        return new RetryingExecutor(task -> (isReplaced ? replacement : server).execute(task), this::schedule);
+    }
+
+    /**
+     * Runs all tasks on threads of the node from now on. The server refuses them once the process is told to end, but a
+     * primary must still force its log and bring its successor up to date.
+     */
+    public void replaceServerThreads() {
+        isReplaced = true;
+    }
+
+    /** Runs no scheduled task from now on, so the node sends no more heartbeats. */
+    public void stopTimer() {
+        timer.shutdownNow();
+    }
+
+    /**
+     * Threads that answer waiting clients. They start with the node, so they work when the system has no more threads,
+     * and while the process ends. The server's threads do neither, and Open Liberty 26.0.0.5 breaks a few answers in
+     * 100,000 on those, with {@code SRVE8504W}.
+     */
+    public RetryingExecutor answers() {
+        return answers;
+    }
+
+    /** Threads that read the bodies of slow senders. Refuses a task while all of them are busy. */
+    public Executor bodies() {
+        return bodies;
+    }
+
+    /**
+     * Runs a task that writes to a reader. A slow reader blocks no thread of the server: all requests need those, and
+     * the server waits for them when it stops.
+     */
+    public void writeToReader(Runnable task) {
+        (reading.isShutdown() ? threads : readers).execute(task);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        threads.execute(task);
+    }
+
+    @Override
+    public Runnable after(long delayMs, Runnable task) {
+        return threads.after(delayMs, () -> run(task));
+    }
+
+    private Runnable schedule(long delayMs, Runnable task) {
+        try {
+            Future<?> scheduled = timer.schedule(task, delayMs, MILLISECONDS);
+            return () -> scheduled.cancel(false);
+        } catch (RejectedExecutionException e) {
+            LOG.log(FINE, "The node is stopping; a task was not scheduled", e);
+            return () -> {};
+        }
+    }
+
+    private static void run(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            LOG.log(SEVERE, "A scheduled task failed", e);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.replicatedlog.tls;
+
+import io.replicatedlog.settings.AccessFiles;
+import io.replicatedlog.settings.ConfigurationException;
+import io.replicatedlog.settings.Settings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.UnrecoverableKeyException;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Reads the server's key store and trust store. With a store that it cannot use, the server would run without its port. */
+public final class TlsStores {
+
+    private static final String KEYS = "TLS_KEY_STORE";
+    private static final String TRUST = "TLS_TRUST_STORE";
+    private static final String PASSWORD = "TLS_KEY_STORE_PASSWORD";
+
+    private final Settings settings;
+
+    public TlsStores(Settings settings) {
+        this.settings = settings;
+    }
+
+    /** @throws ConfigurationException unless both stores can be used */
+    public void check() {
+        certificateEnds();
+        read(TRUST, "a PKCS12 file with the certificates of authorities", store -> {
+            if (store.size() == 0) {
+                throw new KeyStoreException("the file has no trusted certificate");
+            }
+            return store;
+        });
+    }
+
+    /**
+     * The ends of the certificates in the key store.
+     *
+     * @param own of this node's certificate; the latest one if there are several
+     * @param earliest of all certificates in their chains. Java accepts an expired authority; other callers do not
+     */
+    public record Ends(Instant own, Instant earliest) {}
+
+    /**
+     * Takes in renewed PEM files, and reads the key store.
+     *
+     * @throws ConfigurationException if one of these files cannot be used
+     */
+    public Ends certificateEnds() {
+        if (settings.get(PemStores.CERTIFICATE).isPresent()) {
+            new PemStores(settings, password()).update();
+        }
+        return read(KEYS, "a PKCS12 file with a private key and its certificate", store -> {
+            List<Instant> own = new ArrayList<>();
+            List<Instant> all = new ArrayList<>();
+            for (String alias : Collections.list(store.aliases())) {
+                if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
+                    store.getKey(alias, password());
+                    own.add(end(store.getCertificate(alias)));
+                    Stream.of(store.getCertificateChain(alias))
+                            .map(TlsStores::end)
+                            .forEach(all::add);
+                }
+            }
+            if (own.isEmpty()) {
+                throw new KeyStoreException("the file has no private key");
+            }
+            return new Ends(Collections.max(own), Collections.min(all));
+        });
+    }
+
+    private static Instant end(Certificate certificate) {
+        return ((X509Certificate) certificate).getNotAfter().toInstant();
+    }
+
+    private interface Reading<T> {
+        T from(KeyStore store) throws GeneralSecurityException;
+    }
+
+    private <T> T read(String name, String allowed, Reading<T> reading) {
+        Path file = file(name, allowed);
+        try (InputStream bytes = Files.newInputStream(file)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(bytes, password());
+            return reading.from(store);
+        } catch (IOException | GeneralSecurityException e) {
+            if (e instanceof UnrecoverableKeyException || e.getCause() instanceof UnrecoverableKeyException) {
+                throw new ConfigurationException(PASSWORD, "the password of " + file);
+            }
+            throw AccessFiles.unusable(name, file, allowed, file, e);
+        }
+    }
+
+    /** A path from the environment is absolute by now; the server looks for other relative paths among its own files. */
+    private Path file(String name, String allowed) {
+        Path file = Path.of(settings.get(name).orElseThrow(() -> new ConfigurationException(name, "", allowed)));
+        return settings.get("server.config.dir")
+                .filter(server -> !Files.exists(file))
+                .map(server -> Path.of(server, "resources", "security").resolve(file))
+                .orElse(file);
+    }
+
+    private char[] password() {
+        return settings.get(PASSWORD)
+                .map(ServerTls::decoded)
+                .orElseThrow(() -> new ConfigurationException(PASSWORD, "", "the password of both stores"))
+                .toCharArray();
+    }
+}

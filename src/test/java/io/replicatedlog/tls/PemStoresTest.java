@@ -1,0 +1,171 @@
+package io.replicatedlog.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.replicatedlog.settings.ConfigurationException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** PEM files as OpenSSL writes them, and as people and programs combine and replace them. */
+class PemStoresTest {
+
+    private static final char[] PASSWORD = "unused".toCharArray();
+
+    private static final String FUNCTIONS = """
+            ec() { openssl ecparam -genkey -name "${1:-prime256v1}"; }
+            issue() { openssl req -x509 -key "$2" -subj "/CN=$1" -CA ca.crt -CAkey ca.key; }
+            """;
+
+    @TempDir
+    private Path folder;
+
+    private PemStores stores;
+
+    @BeforeEach
+    void prepare() throws Exception {
+        sh("ec >ca.key; openssl req -x509 -key ca.key -subj /CN=ca >ca.crt; ec >tls.key; issue node tls.key >tls.crt");
+        KeyStore empty = KeyStore.getInstance("PKCS12");
+        empty.load(null, null);
+        for (String name : List.of("node.p12", "trust.p12")) {
+            try (OutputStream out = Files.newOutputStream(folder.resolve(name))) {
+                empty.store(out, PASSWORD);
+            }
+        }
+        Map<String, String> files = Map.of(
+                "TLS_CERTIFICATE_FILE", "tls.crt",
+                "TLS_KEY_FILE", "tls.key",
+                "TLS_AUTHORITIES_FILE", "ca.crt",
+                "CONVERTED_STORES", "");
+        stores = new PemStores(
+                name -> Optional.of(folder.resolve(files.get(name)).toString()), PASSWORD);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "openssl genrsa -traditional 2048",
+                "openssl genrsa 2048",
+                "ec secp384r1",
+                "ec secp521r1",
+                "ec | openssl ec -no_public",
+                "ec | openssl pkey",
+                "openssl genpkey -algorithm ed25519"
+            })
+    void shouldReadEachKindOfKey(String key) throws Exception {
+        sh(key + " >tls.key; issue node tls.key >tls.crt");
+
+        assertThat(served()).containsExactly("CN=node");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "cat own ca.crt >tls.crt",
+                "cat ca.crt own own ca.crt >tls.crt",
+                "cat tls.key own ca.crt >tls.crt; cp tls.crt tls.key",
+                "(printf %s \"$(cat own)\"; cat ca.crt) >tls.crt",
+                "cat own ca.crt >tls.crt; sed -i '1s/^/\\xef\\xbb\\xbfBag Attributes\\n/; s/$/ \\r/' tls.crt tls.key",
+                "cat own ca.crt | iconv -t UTF-16 >tls.crt"
+            })
+    void shouldReadAChainAsItComes(String script) throws Exception {
+        sh("mv tls.crt own; " + script);
+
+        assertThat(served()).containsExactly("CN=node", "CN=ca");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ec >tls.key                                                      | does not match
+            ec secp384r1 >tls.key                                            | does not match
+            openssl genrsa -traditional 2048 >tls.key                        | does not match
+            openssl pkey -in ca.key -aes128 -passout pass:abcd >tls.key      | is encrypted
+            openssl ec -in ca.key -aes128 -passout pass:abcd >tls.key        | is encrypted
+            head -n 3 ca.crt >>tls.crt                                       | may be cut off
+            : >tls.crt                                                       | has no certificate
+            : >ca.crt                                                        | has no certificate
+            rm tls.key                                                       | no such file
+            """)
+    void shouldKeepTheLastCertificateAndNameTheCause(String damage, String cause) throws Exception {
+        stores.update();
+        sh(damage);
+
+        assertThatThrownBy(stores::update)
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(cause);
+        assertThat(stored()).containsExactly("CN=node");
+        assertThat(store("trust.p12").size()).isOne();
+    }
+
+    /** As Kubernetes updates a Secret: the links of the files stay, and a link to their directory changes. */
+    @Test
+    void shouldFollowEachSwapOfALinkWhateverTheTimesAre() throws Exception {
+        sh("ln -sf ..data/tls.crt ..data/tls.key .");
+        for (String name : List.of("a", "b", "c")) {
+            sh("n=" + name + "; mkdir $n; ec >$n/tls.key; issue $n $n/tls.key >$n/tls.crt");
+            sh("touch -d 2020-01-01 " + name + "/*; ln -sfn " + name + " ..data");
+
+            assertThat(served()).containsExactly("CN=" + name);
+        }
+    }
+
+    @Test
+    void shouldTakeARenewalOnceBothFilesHaveArrived() throws Exception {
+        stores.update();
+        sh("ec >tls.key");
+        assertThatThrownBy(stores::update).hasMessageContaining("does not match");
+        sh("issue renewed tls.key >tls.crt; cat tls.crt >>ca.crt");
+
+        assertThat(served()).containsExactly("CN=renewed");
+        assertThat(store("trust.p12").size()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldNotReloadUnchangedFiles() throws Exception {
+        stores.update();
+        byte[] first = Files.readAllBytes(folder.resolve("node.p12"));
+        sh("touch tls.crt tls.key");
+
+        stores.update();
+
+        assertThat(folder.resolve("node.p12")).hasBinaryContent(first);
+    }
+
+    private List<String> served() throws Exception {
+        stores.update();
+        return stored();
+    }
+
+    private List<String> stored() throws Exception {
+        KeyStore store = store("node.p12");
+        return Stream.of(store.getCertificateChain(store.aliases().nextElement()))
+                .map(one -> ((X509Certificate) one).getSubjectX500Principal().getName())
+                .toList();
+    }
+
+    private KeyStore store(String name) throws Exception {
+        return KeyStore.getInstance(folder.resolve(name).toFile(), PASSWORD);
+    }
+
+    private void sh(String script) throws Exception {
+        Process shell = new ProcessBuilder("bash", "-ec", FUNCTIONS + script)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        List<String> output = shell.inputReader().lines().toList();
+        assertThat(shell.waitFor()).as("%s", output).isZero();
+    }
+}
