@@ -1,8 +1,6 @@
 package io.replicatedlog.time;
 
-import io.replicatedlog.threads.NodeThreads;
-
-/** Runs tasks after a delay. Thread-safe. The scheduler of a node never refuses a task: see {@link NodeThreads}. */
+/** Runs tasks after a delay. Thread-safe. The scheduler of a node never refuses a task: see {@code NodeThreads}. */
 public interface Scheduler {
 
     /**

@@ -69,7 +69,7 @@ public final class Connection {
             description = "How long a request is repeated. Default: 30; for append 120; for the state of a node 5.")
     public Integer timeoutSeconds;
 
-    Connection(Shell shell) {
+    public Connection(Shell shell) {
         this.shell = shell;
     }
 
