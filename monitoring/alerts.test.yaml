@@ -176,3 +176,18 @@ tests:
       - expr: count by (namespace) (ALERTS{alertname="ReplicatedLogBackupOverdue", alertstate="firing"})
         eval_time: 27h
         exp_samples: [{labels: '{namespace="stopped"}', value: 1}]
+
+  - name: a secondary has other rules, an older primary protects nothing, and an older log needs no protection
+    interval: 1m
+    input_series:
+      - {series: 'replicatedlog_secondary_other_rules{namespace="new", instance="a", secondary="b"}', values: 1x30}
+      - {series: 'replicatedlog_secondary_other_rules{namespace="new", instance="a", secondary="c"}', values: 1 1 0x28}
+      - {series: 'replicatedlog_primary{namespace="new", instance="a"}', values: 1x30}
+      - {series: 'replicatedlog_protection_rules{namespace="new", instance="a"}', values: 1x30}
+      - {series: 'replicatedlog_primary{namespace="mixed", instance="d"}', values: 1x30}
+      - {series: 'replicatedlog_protection_rules{namespace="mixed", instance="e"}', values: 1x30}
+      - {series: 'replicatedlog_primary{namespace="old", instance="f"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (instance, secondary) (ALERTS{alertname="ReplicatedLogRulesDiffer", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{instance="a", secondary="b"}', value: 1}, {labels: '{instance="d"}', value: 1}]

@@ -110,16 +110,15 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Only for the order of the build: the jar and the tests of ./cluster need the commands. -->
+    <!-- The jar and the tests of ./cluster need the commands, and ErasureModelTest runs them. -->
     <dependency>
       <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-cli</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>
-          <groupId>*</groupId>
+          <groupId>org.bouncycastle</groupId>
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>

@@ -11,6 +11,8 @@ def balance(account: str) -> tuple[int, int, str]:
     cents, end, log_id = 0, 0, ""
     while True:
         page, log_id = call(f"streams/{account}?from={end}&level=linearizable", log_id=log_id)
+        if page.get("erased"):
+            raise LookupError(f"{account} has erased entries, so its balance is unknown")
         cents += sum(json.loads(entry["message"])["cents"] for entry in page["entries"])
         end = page["next"]
         if not page["entries"]:

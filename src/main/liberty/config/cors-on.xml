@@ -3,5 +3,5 @@
 
   <cors domain="/api" allowedOrigins="${CORS_ALLOWED_ORIGINS}" allowedMethods="GET, HEAD, POST, DELETE"
         allowedHeaders="Accept, Authorization, Content-Encoding, Content-Type, Idempotency-Key, Idempotency-Since, If-Match, If-None-Match, Last-Event-ID, Log-Id, traceparent, tracestate"
-        exposeHeaders="Accept-Encoding, Allow, ETag, Location, Log-End, Log-Id, Log-Start, Log-Trimmed, Retry-After, WWW-Authenticate" maxAge="600"/>
+        exposeHeaders="Accept-Encoding, Allow, ETag, Location, Log-End, Log-Erased, Log-Id, Log-Start, Log-Trimmed, Retry-After, WWW-Authenticate" maxAge="600"/>
 </server>

@@ -333,6 +333,7 @@ paths:
         - $ref: "#/components/parameters/since"
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
+        - $ref: "#/components/parameters/erased"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/prefix"
@@ -342,6 +343,7 @@ paths:
         "200":
           description: The entries
           headers:
+            Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
@@ -423,6 +425,7 @@ paths:
         - $ref: "#/components/parameters/since"
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
+        - $ref: "#/components/parameters/erased"
         - $ref: "#/components/parameters/prefix"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
@@ -430,6 +433,7 @@ paths:
         "200":
           description: The end offset at that level
           headers:
+            Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
@@ -596,6 +600,7 @@ paths:
         - $ref: "#/components/parameters/since"
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
+        - $ref: "#/components/parameters/erased"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/Log-Id"
@@ -604,6 +609,7 @@ paths:
         "200":
           description: The entries
           headers:
+            Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
             Log-Trimmed: { $ref: "#/components/headers/trimmed" }
             ETag: { $ref: "#/components/headers/tag" }
@@ -661,12 +667,14 @@ paths:
         - $ref: "#/components/parameters/since"
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
+        - $ref: "#/components/parameters/erased"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
       responses:
         "200":
           description: The ETag has the offset for If-Match
           headers:
+            Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
@@ -894,6 +902,7 @@ paths:
       description: >-
         Appends an erasure to the stream log:erasures, and answers once it is committed. Each node then hides the selected
         messages, and removes them from its files within minutes. Any node accepts this call and forwards it to the primary.
+        An erasure that could select entries of a protected stream gets 409.
       requestBody:
         required: true
         content:
@@ -904,7 +913,7 @@ paths:
                 value: { streams: customer-17, reason: request 4711 }
       responses:
         "200":
-          description: The erasure is committed
+          description: The erasure is committed, or the dry run has counted
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Erasure" }
@@ -976,8 +985,8 @@ components:
       scheme: bearer
       bearerFormat: JWT
       description: >-
-        Required where CLIENT_AUTHENTICATION=jwt, with the role log-reader, log-writer, log-backup or log-admin, or with
-        roles that name their streams, such as log-writer:order-*, log-reader:payments and log-consumer:billing.
+        Required where CLIENT_AUTHENTICATION=jwt, with the role log-reader, log-writer, log-backup, log-eraser, log-trimmer or log-admin, or with
+        roles that name their streams, such as log-writer:order-*, log-reader:payments, log-eraser:customer-* and log-consumer:billing.
         The token may also be the password of Basic authentication
 
   parameters:
@@ -1101,6 +1110,11 @@ components:
       in: query
       description: "json: a message that is a JSON object or array comes as data instead of message"
       schema: { type: string, enum: [json] }
+    erased:
+      name: erased
+      in: query
+      description: "show: a stream or a prefix has its erased entries, with empty messages, as the whole log does"
+      schema: { type: string, enum: [show] }
     Last-Event-ID:
       name: Last-Event-ID
       in: header
@@ -1135,6 +1149,9 @@ components:
     logId:
       description: The id of the log, which changes with a restore; absent while the node does not know it
       schema: { type: string, format: uuid }
+    erased:
+      description: Present if the answer leaves erased entries of the stream or the prefix out, or may do so
+      schema: { type: boolean }
     trimmed:
       description: Present if a read without from lacks the first entries of the stream, or may lack them
       schema: { type: boolean }
@@ -1430,11 +1447,30 @@ components:
         trimmed:
           type: boolean
           description: Records the erasure also if the log has trimmed the messages, so that archives apply it. Not with until
+        dryRun:
+          type: boolean
+          description: Checks the erasure and counts its messages, but erases nothing
 
     Erasure:
       type: object
-      required: [offset, timestamp, before, keptFiles]
+      description: A dry run has only messages, streams, copies and complete; an erasure has only the other members
+      x-required-by-default: [offset, timestamp, before, keptFiles]
       properties:
+        messages:
+          type: integer
+          format: int64
+          description: The number of messages that the erasure would take from the log
+        streams:
+          type: integer
+          format: int64
+          description: The number of their streams
+        copies:
+          type: integer
+          format: int64
+          description: The number of records in the streams failed:NAME that would go with them
+        complete:
+          type: boolean
+          description: False if the count ended after 4 s, so that there may be more
         offset:
           type: integer
           format: int64
@@ -1619,6 +1655,10 @@ components:
           description: The number of appends that wait for their write concern
           examples: [0]
         storage: { $ref: "#/components/schemas/Storage" }
+        protect:
+          type: array
+          items: { type: string }
+          description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
         mayBeLost:
           type: string
           description: What the last start of the primary may have lost, and why; absent if nothing
@@ -1707,6 +1747,10 @@ components:
         lastError:
           type: string
           description: Why the last call failed; absent after a call that succeeded
+        otherRules:
+          type: array
+          items: { type: string }
+          description: "The kinds of rules in which the node differs from the primary: protect, expire, retention, revoked. Absent for none"
 
     Secondary:
       type: object
@@ -1802,6 +1846,10 @@ components:
           description: The number of entries that wait for a gap in front of them to be filled
           examples: [0]
         storage: { $ref: "#/components/schemas/Storage" }
+        protect:
+          type: array
+          items: { type: string }
+          description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
 
     NewNode:
       type: object

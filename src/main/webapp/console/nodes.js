@@ -38,12 +38,13 @@ function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends
   };
 }
 
-function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged }) {
+function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, otherRules }) {
   const node = { url, holds: acknowledged };
   const why = lastError ? `: ${lastError}` : '';
   if (health === 'UNHEALTHY') return { ...node, state: 'bad', says: `unreachable${why}` };
   if (health === 'SUSPECTED') return { ...node, state: 'warn', says: `does not answer${why}` };
   if (lane === 'BACKING_OFF') return { ...node, state: 'warn', says: `refuses entries${why}` };
+  if (otherRules) return { ...node, state: 'warn', says: `has other rules than the primary: ${otherRules.join(', ')}` };
   const left = remainingSeconds ? `, about ${number.format(remainingSeconds)} s left` : '';
   if (state === 'learner') return { ...node, state: 'warn', says: `learner, being filled${left}` };
   return left ? { ...node, state: 'warn', says: `catching up${left}` } : { ...node, state: 'good', says: 'follows' };

@@ -43,6 +43,7 @@ import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
+import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.RecoveryPermission;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.streams.IndexLimits;
@@ -285,7 +286,8 @@ public final class ReplicatedLogNode {
                 replica::calls);
         logReads = new LogReads(log, storage.committed(), replaced, runtime.scheduler());
 
-        erasures = new ErasureRequests(shown, streams, intake);
+        erasures = new ErasureRequests(
+                shown, streams, intake, config.storage().erase().rules(), runtime.clock());
         eraser = new Eraser(shown, streams, config.storage().erase().periodMs(), stores::rewrote, runtime.clock());
 
         Retention.Limits kept = new Retention.Limits(
@@ -483,11 +485,11 @@ public final class ReplicatedLogNode {
         retention.ifPresent(trim -> runtime.scheduler()
                 .every(runtime.retentionMs(), () -> runtime.threads().disk().execute(trim::run)));
         repeatOnDisk(runtime.keysMs(), eraser::run);
-        List<Expiry> expiry = config.storage().erase().expire().stream()
-                .map(rule -> new Expiry(rule, storage, primaryLog, erasures, runtime.clock()))
-                .toList();
-        if (!expiry.isEmpty()) {
-            repeatOnDisk(runtime.retentionMs(), () -> expiry.forEach(Expiry::run));
+        StreamRules rules = config.storage().erase().rules();
+        if (!rules.expire().isEmpty()) {
+            repeatOnDisk(
+                    runtime.retentionMs(),
+                    new Expiry(rules, storage, shown, primaryLog, erasures, runtime.clock())::run);
         }
     }
 
@@ -533,10 +535,11 @@ public final class ReplicatedLogNode {
         return erasures;
     }
 
-    /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed. */
+    /** Reads the keys and the streams of new committed entries, so that little is left to read when they are needed, and checks new failed records. */
     private void followCommitted() {
         primaryLog.followKeys();
         streams.follow();
+        erasures.eraseLateCopies();
     }
 
     private void established(Epoch currentEpoch) {

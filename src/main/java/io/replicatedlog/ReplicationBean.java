@@ -8,6 +8,7 @@ import io.replicatedlog.primary.ReplicationMeters;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.protocol.PeerConnections;
+import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.settings.NodeConfig;
@@ -50,6 +51,9 @@ public class ReplicationBean {
     private static final long RETENTION_MS = 5_000;
 
     @Inject
+    private NodeRules rules;
+
+    @Inject
     private NodeConfig config;
 
     @Inject
@@ -89,7 +93,7 @@ public class ReplicationBean {
         // Each secondary has its own tasks, so a slow one delays no other.
         Executor replicators = threads.neverRefusing(executor);
         peers = new PeerConnections(config);
-        heartbeats = new HeartbeatClients(config);
+        heartbeats = new HeartbeatClients(config, rules::heard);
         directory = new DataDirectory(config, threads, peers::peer);
         node = new ReplicatedLogNode(
                 config,

@@ -72,7 +72,8 @@ class ArchitectureTest {
         DEPENDENCIES.put("threads", List.of("time"));
         DEPENDENCIES.put("runtime", List.of("log"));
         DEPENDENCIES.put("tls", List.of("settings"));
-        DEPENDENCIES.put("access", List.of("runtime", "log", "settings", "time"));
+        DEPENDENCIES.put("rules", List.of("identity", "settings"));
+        DEPENDENCIES.put("access", List.of("rules", "runtime", "log", "settings", "time"));
         DEPENDENCIES.put("reading", List.of("runtime", "log", "threads", "time"));
         DEPENDENCIES.put("streams", List.of("reading", "log", "threads", "time"));
         DEPENDENCIES.put("protocol", List.of("identity", "log", "tracing", "tls", "settings"));
@@ -126,6 +127,7 @@ class ArchitectureTest {
         DEPENDENCIES.put(
                 NODE,
                 List.of(
+                        "rules",
                         "election",
                         "erasure",
                         "retention",
@@ -149,6 +151,7 @@ class ArchitectureTest {
         DEPENDENCIES.put(
                 "api",
                 List.of(
+                        "rules",
                         NODE,
                         "access",
                         "http",
@@ -188,12 +191,13 @@ class ArchitectureTest {
                         "threads",
                         "settings",
                         "time"));
-        DEPENDENCIES.put("health", List.of("election", "runtime"));
+        DEPENDENCIES.put("health", List.of("rules", "election", "runtime"));
         DEPENDENCIES.put(
                 "consumers", List.of("identity", "log", "primary", "reading", "runtime", "streams", "threads", "time"));
         DEPENDENCIES.put(
                 "metrics",
                 List.of(
+                        "rules",
                         "election",
                         "primary",
                         "storage",

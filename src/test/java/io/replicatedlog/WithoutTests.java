@@ -3,11 +3,13 @@ package io.replicatedlog;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 
-/** Selects the product's classes. ArchUnit's own option does not know the test jar of the store. */
+/** Selects the classes of the server and the client. The commands are on the class path only for tests, as is the test jar of the store. */
 public final class WithoutTests implements ImportOption {
 
     @Override
     public boolean includes(Location location) {
-        return !location.contains("-tests.jar") && Predefined.DO_NOT_INCLUDE_TESTS.includes(location);
+        return !location.contains("-tests.jar")
+                && !location.contains("/io/replicatedlog/cli/")
+                && Predefined.DO_NOT_INCLUDE_TESTS.includes(location);
     }
 }

@@ -51,6 +51,11 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
         }
     }
 
+    /** @param streams a name, or a prefix with {@code *} */
+    public void requireErase(String streams) {
+        require(rights().erases(streams), Rights.ERASER + ':' + streams);
+    }
+
     /** @param stream empty for a condition on the whole log */
     public void requireCondition(String stream) {
         if (!rights().expects(stream)) {

@@ -3,6 +3,7 @@ package io.replicatedlog.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
+import io.replicatedlog.rules.Fingerprint;
 import io.replicatedlog.settings.AccessFiles;
 import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.Normalizer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.logging.Logger;
 import java.util.regex.Pattern;
@@ -50,6 +52,8 @@ public final class Revocations {
 
     private byte[] lastBytes = {};
 
+    private volatile String fingerprint = Fingerprint.of(List.of());
+
     /** The cause of the last failure; empty after a success. */
     private String failure = "";
 
@@ -63,7 +67,7 @@ public final class Revocations {
         try {
             byte[] bytes = bytes(file);
             Revocations first = new Revocations(entries(bytes));
-            first.lastBytes = bytes;
+            first.remember(bytes);
             return first;
         } catch (IOException e) {
             throw AccessFiles.unusable(SETTING, file, "a text file with a name or token id on each line", file, e);
@@ -75,6 +79,25 @@ public final class Revocations {
         Revocations followed = read(file);
         scheduler.every(PERIOD_MS, () -> followed.readAgain(file));
         return followed;
+    }
+
+    /** Comments and the order of the lines do not change the fingerprint. */
+    private void remember(byte[] bytes) throws IOException {
+        lastBytes = bytes;
+        fingerprint = Fingerprint.of(text(bytes)
+                .lines()
+                .map(line -> canonical(withoutComment(line)))
+                .filter(entry -> !entry.isEmpty() && !entry.startsWith("#"))
+                .toList());
+    }
+
+    private static String withoutComment(String line) {
+        return line.split("\\s#", 2)[0];
+    }
+
+    /** The same on nodes with the same list. */
+    public String fingerprint() {
+        return fingerprint;
     }
 
     boolean has(Caller caller) {
@@ -91,7 +114,7 @@ public final class Revocations {
             } else {
                 Set<String> before = lastRead;
                 lastRead = entries(bytes);
-                lastBytes = bytes;
+                remember(bytes);
                 revoked = Stream.concat(before.stream(), lastRead.stream()).collect(toUnmodifiableSet());
                 LOG.info("Read the changed list of revoked tokens from " + file);
             }
@@ -125,7 +148,7 @@ public final class Revocations {
     private static Set<String> entries(byte[] bytes) throws IOException {
         return text(bytes)
                 .lines()
-                .flatMap(line -> Stream.of(line, line.split("\\s#", 2)[0]))
+                .flatMap(line -> Stream.of(line, withoutComment(line)))
                 .map(Revocations::canonical)
                 .filter(entry -> !entry.isEmpty())
                 .collect(toUnmodifiableSet());

@@ -16,12 +16,14 @@ public final class Rights {
     public static final String READER = "log-reader";
     public static final String WRITER = "log-writer";
     public static final String BACKUP = "log-backup";
+    public static final String ERASER = "log-eraser";
+    public static final String TRIMMER = "log-trimmer";
 
     /** May send every request, including those of the testing API. */
     public static final String ADMIN = "log-admin";
 
     static final String CONSUMER = "log-consumer";
-    private static final Set<String> UNLIMITED = Set.of(READER, WRITER, BACKUP, ADMIN);
+    private static final Set<String> UNLIMITED = Set.of(READER, WRITER, BACKUP, ERASER, TRIMMER, ADMIN);
 
     /** The rights of every client without client authentication. */
     static final Rights ALL = new Rights(Set.of(ADMIN));
@@ -29,6 +31,7 @@ public final class Rights {
     private final Set<String> unlimited = new HashSet<>();
     private final StreamSet readable = new StreamSet();
     private final StreamSet writable = new StreamSet();
+    private final StreamSet erasable = new StreamSet();
     private final List<String> malformed = new ArrayList<>();
 
     public Rights(Set<String> roles) {
@@ -52,6 +55,7 @@ public final class Rights {
         switch (parts[0]) {
             case READER -> readable.add(parts[1]);
             case WRITER -> writable.add(parts[1]);
+            case ERASER -> erasable.add(parts[1]);
             case CONSUMER ->
                 StreamName.OF_CONSUMERS.forEach(start -> {
                     readable.add(start + parts[1]);
@@ -75,7 +79,7 @@ public final class Rights {
     }
 
     public boolean hasAnyRole() {
-        return !unlimited.isEmpty() || !readable.isEmpty() || !writable.isEmpty();
+        return !unlimited.isEmpty() || !readable.isEmpty() || !writable.isEmpty() || !erasable.isEmpty();
     }
 
     public boolean readsSome() {
@@ -84,6 +88,15 @@ public final class Rights {
 
     public boolean writesSome() {
         return has(WRITER) || !writable.isEmpty();
+    }
+
+    public boolean erasesSome() {
+        return has(ERASER) || !erasable.isEmpty();
+    }
+
+    /** @param streams a name, or a prefix with {@code *} */
+    public boolean erases(String streams) {
+        return has(ERASER) || erasable.has(streams);
     }
 
     public boolean reads(String stream) {

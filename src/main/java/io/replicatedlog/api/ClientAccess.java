@@ -13,6 +13,7 @@ import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.protocol.HttpClients;
+import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.LogText;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.Settings;
@@ -70,6 +71,9 @@ public class ClientAccess implements DynamicFeature {
     private static final String PERMIT = Permit.class.getName();
 
     @Inject
+    private NodeRules rules;
+
+    @Inject
     private NodeConfig config;
 
     @Inject
@@ -106,6 +110,7 @@ public class ClientAccess implements DynamicFeature {
                     .revokedFile()
                     .map(file -> Revocations.follow(file, threads))
                     .orElse(Revocations.NONE);
+            rules.followRevoked(revocations::fingerprint);
             tokens = new TokenCheck(
                     given,
                     config.access().roles(),
@@ -170,6 +175,7 @@ public class ClientAccess implements DynamicFeature {
                 case NO_STREAM -> permit.require(rights.hasAnyRole(), unlimited);
                 case READS_SOME -> permit.require(rights.readsSome(), unlimited);
                 case WRITES_SOME -> permit.require(rights.writesSome(), unlimited);
+                case ERASES_SOME -> permit.require(rights.erasesSome(), unlimited);
                 case READS_NAME -> permit.requireRead(name(uri, permit, rights.readsSome()));
                 case WRITES_NAME -> permit.requireWrite(name(uri, permit, rights.writesSome()));
                 case READS_PREFIX -> {

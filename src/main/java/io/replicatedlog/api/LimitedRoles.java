@@ -30,6 +30,9 @@ public @interface LimitedRoles {
         WRITES_NAME,
 
         /** Finds its streams in the body. {@code Appends} asks the request's permit about each one. */
-        WRITES_SOME
+        WRITES_SOME,
+
+        /** Finds the streams to erase in the body, and must ask the request's permit about them. */
+        ERASES_SOME
     }
 }

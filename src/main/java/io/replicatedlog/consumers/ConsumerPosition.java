@@ -80,10 +80,10 @@ record ConsumerPosition(long offset, JsonObject json, String invalid) {
         return owner.substring(0, Math.min(owner.length(), MAX_OWNER_CHARACTERS));
     }
 
-    /** Returns the message of a copy that continues at another offset. Its serial number says that no instance has written it. */
-    String copy(long next) {
+    /** Returns the message of a copy with another number. Its serial number says that no instance has written it. */
+    String copy(String member, long number) {
         return BUILDERS.createObjectBuilder(json)
-                .add("next", next)
+                .add(member, number)
                 .add("serial", 0)
                 .build()
                 .toString();

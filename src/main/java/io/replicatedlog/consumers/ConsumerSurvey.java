@@ -1,6 +1,7 @@
 package io.replicatedlog.consumers;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntrySource;
@@ -43,6 +44,15 @@ public final class ConsumerSurvey {
     /** By the stream of each consumer. Its last entry may be large, so that is read only once. */
     private Map<String, Search> searches = Map.of();
 
+    /** By the name of a consumer. */
+    private final Map<String, ErasedRecords> erasedRecords = new HashMap<>();
+
+    /** The survey knows the erasures below this offset. */
+    private long erasuresEnd;
+
+    /** The number of erased records in {@code failed:NAME}, from one offset on, while the log has one start. */
+    private record ErasedRecords(long from, long logStart, long count) {}
+
     /** Appends a position, unless its stream has an entry from an offset on. Does not wait; the next survey tries again. */
     interface Keeper {
         void append(String stream, String message, long expected);
@@ -71,6 +81,7 @@ public final class ConsumerSurvey {
 
     Result run() {
         boolean isComplete = readPositions();
+        noteErasures();
         List<Search> order = new ArrayList<>(searches.values());
         Collections.shuffle(order); // a long search does not always keep the same consumers waiting
         long untilMs = clock.nowMs() + SEARCH_MS;
@@ -89,6 +100,17 @@ public final class ConsumerSurvey {
                 isComplete
                         && invalid.isEmpty()
                         && consumers.stream().noneMatch(one -> Double.isNaN(one.unreadSeconds())));
+    }
+
+    /** An erasure may take a consumer's unread entry, or its failed ones. */
+    private void noteErasures() {
+        long end = streams.named(Erasure.STREAM).end();
+        if (end > erasuresEnd && log.erasures(erasuresEnd, end).length > 0) {
+            searches.values().forEach(search -> search.unreadMs = -1);
+            erasedRecords.clear();
+        }
+        erasuresEnd = end;
+        erasedRecords.keySet().removeIf(name -> !searches.containsKey(POSITIONS + name));
     }
 
     /** @return false if there are too many */
@@ -110,7 +132,7 @@ public final class ConsumerSurvey {
                     && search.position.offset() < log.start()
                     && !current.containsKey(stream)) {
                 current.put(stream, search);
-                keeper.append(stream, search.position.copy(search.handledEnd), search.position.offset() + 1);
+                keeper.append(stream, search.position.copy("next", search.handledEnd), search.position.offset() + 1);
             }
         });
         searches = current;
@@ -177,10 +199,54 @@ public final class ConsumerSurvey {
                     position.owner(),
                     position.number("next"),
                     unreadMs < 0 && next < end ? Double.NaN : ageMs / 1000.0,
-                    Math.max(
-                            position.number("failed"),
-                            streams.countEntries(FAILED + name, position.number("retried"), MAX_COUNTED)),
+                    failed(),
                     hasMetTrim || unreadMs >= 0 && handledEnd < log.start() || position.number("lostBelow") > 0);
+        }
+
+        /** The number in the position outlasts a trim of the records. So it is corrected when records are erased. */
+        private long failed() {
+            long from = position.number("retried");
+            long stored = position.number("failed");
+            int records = streams.countEntries(FAILED + name, from, MAX_COUNTED);
+            long left = records == 0 ? 0 : records - erasedRecords(from);
+            if (left >= stored || records == MAX_COUNTED || mayLackRecords(from, records)) {
+                return Math.max(stored, left);
+            }
+            keeper.append(POSITIONS + name, position.copy("failed", left), position.offset() + 1);
+            return left;
+        }
+
+        private boolean mayLackRecords(long from, int records) {
+            try {
+                streams.named(FAILED + name).withErased().page(from, 1, 1);
+                return from == 0 && records == 0 && log.start() > 0; // from 0, a forgotten stream reports no trim
+            } catch (TrimmedException e) {
+                return true;
+            }
+        }
+
+        private long erasedRecords(long from) {
+            ErasedRecords known = erasedRecords.get(name);
+            if (known == null || known.from() != from || known.logStart() != log.start() && known.count() > 0) {
+                known = new ErasedRecords(from, log.start(), countErased(Math.max(from, log.start())));
+                erasedRecords.put(name, known);
+            }
+            return known.count();
+        }
+
+        private long countErased(long from) {
+            EntrySource records = streams.named(FAILED + name);
+            long erased = 0;
+            long next = from;
+            for (int left = records.lacksErased(from) ? MAX_COUNTED : 0; left > 0; ) {
+                EntrySource.Page page = records.withErased().page(next, Math.min(left, PAGE_ENTRIES), PAGE_BYTES);
+                erased += page.entries().stream()
+                        .filter(entry -> entry.kind() == Entry.Kind.ERASED)
+                        .count();
+                left = page.entries().isEmpty() ? 0 : left - page.entries().size();
+                next = page.next();
+            }
+            return erased;
         }
 
         private void examinePage(EntrySource source) {

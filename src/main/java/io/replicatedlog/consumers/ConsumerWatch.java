@@ -98,9 +98,10 @@ public class ConsumerWatch {
         Append append = Append.ofStream(stream, position, expected, logId);
         try {
             intake.append(append, OptionalInt.of((int) PERIOD_MS));
-            LOG.info("A trim has removed the position in " + stream + "; appended it again");
+            LOG.info("Appended the position in " + stream
+                    + " again, after a trim of it or an erasure of failed entries");
         } catch (ReplicatedLogException e) { // the consumer has written one, or the log is read-only
-            LOG.log(FINE, "Cannot append a trimmed position again", e);
+            LOG.log(FINE, "Cannot append a position again", e);
         }
     }
 }

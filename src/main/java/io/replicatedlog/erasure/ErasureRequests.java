@@ -12,28 +12,45 @@ import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.streams.NamedStreams;
+import io.replicatedlog.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
- * Appends erasures at the primary. Each method may wait for the disk, and throws a {@link RequestRefusedException} if the
- * erasure would erase nothing. Thread-safe.
+ * Checks and appends erasures at the primary. Each method may wait for the disk, and throws a {@link RequestRefusedException} if the
+ * erasure is forbidden, or would erase nothing. Thread-safe.
  */
 public final class ErasureRequests {
 
     /** The longest wait for a majority. It is shorter than the time-out of a node that forwards the request. */
     private static final int TIMEOUT_MS = 5_000;
 
+    /** The limit of erasures in one atomic append. */
+    private static final int MAX_AT_ONCE = 1_000;
+
     private static final String ERASE_TRIMMED =
             "To erase trimmed messages from an archive, add --trimmed, or \"trimmed\":true";
 
+    private static final String OF_COPY = reason("a consumer's copy of an erased entry");
+
     private final ShownRecords shown;
+    private final Log log;
+    private final StreamRules rules;
     private final Selections selections;
+    private final FailedCopies copies;
+    private final LateCopies lateCopies;
     private final AppendIntake intake;
+    private final Clock clock;
 
     /**
      * The parts of an erasure beside its selection.
@@ -43,28 +60,84 @@ public final class ErasureRequests {
      */
     public record Cause(String reason, String writer) {}
 
-    /** A committed erasure, with its own offset and time. */
+    /** A committed erasure, with its own offset and time. The erasures of its copies precede it. */
     public record Committed(Erasure erasure, long offset, long timestamp) {}
 
-    public ErasureRequests(ShownRecords shown, NamedStreams streams, AppendIntake intake) {
+    /**
+     * The messages that an erasure would take from the log.
+     *
+     * @param copies the records of consumers that would go with them
+     * @param isComplete false if the count ended at its limit of time
+     */
+    public record Preview(long messages, long streams, long copies, boolean isComplete) {}
+
+    public ErasureRequests(
+            ShownRecords shown, NamedStreams streams, AppendIntake intake, StreamRules rules, Clock clock) {
         this.shown = shown;
-        this.selections = new Selections(shown.log(), streams);
+        this.log = shown.log();
+        this.rules = rules;
+        this.selections = new Selections(log, streams);
+        this.copies = new FailedCopies(log, streams);
         this.intake = intake;
+        this.clock = clock;
+        this.lateCopies = new LateCopies(shown, intake.primary(), copies, late -> append(ofCopies(late), "", logId()));
+    }
+
+    /** An erasure that has passed its checks, with the copies that consumers have made of its entries. */
+    public final class Checked {
+        private final Erasure erasure;
+        private final String members;
+        private final UUID logId;
+        private final long searchedEnd;
+        private final NavigableSet<Long> copied;
+
+        /**
+         * @param from no selected message is below this offset
+         * @param members of the erasure's JSON, each after a comma
+         */
+        private Checked(Erasure erasure, long from, String members, UUID logId) {
+            this.erasure = erasure;
+            this.members = members;
+            this.logId = logId;
+            this.searchedEnd = shown.readers().end(ReadLevel.COMMITTED);
+            this.copied = copies.find(from, copy -> erasure.selects(copy.original(), copy.stream()));
+        }
+
+        public Preview preview() {
+            if (erasure.isOfOneEntry()) {
+                long offset = erasure.before() - 1;
+                boolean isThere = offset >= log.start();
+                boolean hasStream = isThere && !entryAt(offset).stream().isEmpty();
+                return new Preview(isThere ? 1 : 0, hasStream ? 1 : 0, copied.size(), true);
+            }
+            Selections.Count count = selections.count(erasure, clock);
+            return new Preview(count.messages(), count.streams(), copied.size(), count.isComplete());
+        }
+
+        public CompletionStage<Committed> append(Cause cause) {
+            List<String> messages = ofCopies(copied);
+            messages.add(erasure.message(members + reason(cause.reason())));
+            return ErasureRequests.this
+                    .append(messages, cause.writer(), logId)
+                    .whenComplete((last, failure) -> lateCopies.checkAgain(searchedEnd))
+                    .thenApply(last -> new Committed(erasure, last.offset(), last.timestamp()));
+        }
     }
 
     /**
-     * Erases the entries that streams have so far.
+     * Selects the entries that streams have so far.
      *
      * @param streams a valid {@link Erasure#streams}
      * @param until only entries that were appended before this time
+     * @param mayBeTrimmed also if only backups may have the messages. They apply the erasure once they have it
      */
-    public CompletionStage<Committed> eraseStreams(String streams, Optional<Instant> until, Cause cause) {
+    public Checked ofStreams(String streams, Optional<Instant> until, boolean mayBeTrimmed) {
+        requireUnprotected(streams, "The erasure of " + streams + " could select protected entries");
         UUID logId = logId();
-        Log log = shown.log();
         long before = until.map(time -> new TimeRange(Long.MIN_VALUE, time.toEpochMilli()).until(log, log.end()))
                 .orElseGet(log::end);
         Erasure erasure = new Erasure(streams, before);
-        if (!selections.hasMessage(erasure, 0)) {
+        if (!(mayBeTrimmed && log.start() > 0) && !selections.hasMessage(erasure, 0)) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE,
                     selections.lacksStreams(erasure)
@@ -73,62 +146,81 @@ public final class ErasureRequests {
                                     + until.map(time -> " from before " + time + " is left, or there never was one")
                                             .orElse(" is left: all are erased or trimmed" + ifTrimmed()));
         }
-        return append(erasure, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), cause, logId);
-    }
-
-    /**
-     * As {@link #eraseStreams}, but also if only backups may have the messages. They apply the erasure once they have it.
-     *
-     * @param streams a valid {@link Erasure#streams}
-     */
-    public CompletionStage<Committed> eraseTrimmedStreams(String streams, Cause cause) {
-        return shown.log().start() == 0
-                ? eraseStreams(streams, Optional.empty(), cause)
-                : append(new Erasure(streams, shown.log().end()), "", cause, logId());
-    }
-
-    /** As {@link #eraseEntry}, but also if only backups may have the message. */
-    public CompletionStage<Committed> eraseTrimmedEntry(long offset, Cause cause) {
-        return offset < shown.log().start()
-                ? append(Erasure.ofEntry(offset), "", cause, logId())
-                : eraseEntry(offset, cause);
+        return new Checked(
+                erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);
     }
 
     private String ifTrimmed() {
-        return shown.log().start() == 0 ? "" : ". " + ERASE_TRIMMED;
+        return log.start() == 0 ? "" : ". " + ERASE_TRIMMED;
     }
 
-    /** @throws io.replicatedlog.log.TrimmedException if the entry is trimmed */
-    public CompletionStage<Committed> eraseEntry(long offset, Cause cause) {
+    /**
+     * Selects one entry.
+     *
+     * @param mayBeTrimmed as for {@link #ofStreams}
+     * @param requireRight receives the entry's stream; empty for none, and for a trimmed entry
+     * @throws io.replicatedlog.log.TrimmedException if the entry is trimmed, and must not be
+     */
+    public Checked ofEntry(long offset, boolean mayBeTrimmed, Consumer<String> requireRight) {
         UUID logId = logId();
+        if (mayBeTrimmed && offset < log.start()) {
+            requireRight.accept("");
+            rules.protect()
+                    .forEach(any -> requireUnprotected(
+                            any, "The entry at offset " + offset + " is trimmed, and could be a protected one"));
+            return new Checked(Erasure.ofEntry(offset), offset, "", logId);
+        }
         long committed = shown.readers().end(ReadLevel.COMMITTED);
         if (offset >= committed) {
             throw RequestRefusedException.notCommitted(committed, "erase the entry at offset " + offset);
         }
-        Entry.Kind kind = shown.one(offset, ReadLevel.COMMITTED).kindAt(offset);
-        if (kind == Entry.Kind.ERASURE) {
+        Entry entry = entryAt(offset);
+        requireRight.accept(entry.stream());
+        if (entry.kind() == Entry.Kind.ERASURE) {
             throw new RequestRefusedException(
                     Reason.CANNOT_ERASE,
                     "The entry at offset " + offset + " is an erasure, and erasures cannot be erased");
         }
-        if (kind == Entry.Kind.ERASED) {
+        if (entry.kind() == Entry.Kind.ERASED) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE, "The entry at offset " + offset + " is erased already");
         }
-        return append(Erasure.ofEntry(offset), "", cause, logId);
+        requireUnprotected(
+                entry.stream(), "The entry at offset " + offset + " is in the protected stream " + entry.stream());
+        return new Checked(Erasure.ofEntry(offset), offset, "", logId);
+    }
+
+    private Entry entryAt(long offset) {
+        return shown.one(offset, ReadLevel.COMMITTED).headerAt(offset);
+    }
+
+    private void requireUnprotected(String streams, String what) {
+        rules.protectionIn(streams).ifPresent(rule -> {
+            throw new RequestRefusedException(
+                    Reason.CANNOT_ERASE,
+                    what + ": replicatedlog.protect has the rule " + rule + ". Nothing was erased");
+        });
     }
 
     /**
-     * Appends an erasure of expiry.
+     * Appends an erasure of expiry. The rules have chosen its selection, so no protection applies.
      *
      * @param from no message of these streams is below this offset
-     * @return empty if there is nothing to erase
+     * @param isTrimmed true if archives have messages to erase
+     * @return false if there is nothing to erase
      */
-    Optional<CompletionStage<Committed>> expire(Erasure erasure, long from, String reason) {
+    boolean expire(Erasure erasure, long from, boolean isTrimmed, String reason) {
         UUID logId = logId();
-        return selections.hasMessage(erasure, from)
-                ? Optional.of(append(erasure, "", new Cause(reason, ""), logId))
-                : Optional.empty();
+        boolean isNeeded = isTrimmed || selections.hasMessage(erasure, from);
+        if (isNeeded) {
+            new Checked(erasure, from, "", logId).append(new Cause(reason, ""));
+        }
+        return isNeeded;
+    }
+
+    /** Erases the copies that consumers have made of erased entries. Call it regularly, on every node. */
+    public void eraseLateCopies() {
+        lateCopies.run();
     }
 
     /** Only an established primary knows all committed entries. */
@@ -140,18 +232,36 @@ public final class ErasureRequests {
                         Reason.READ_ONLY, "The primary is recovering; try again in a moment"));
     }
 
-    private CompletionStage<Committed> append(Erasure erasure, String members, Cause cause, UUID logId) {
-        String reason = cause.reason().isEmpty()
+    private static List<String> ofCopies(NavigableSet<Long> offsets) {
+        List<String> messages = new ArrayList<>();
+        offsets.forEach(offset -> messages.add(Erasure.ofEntry(offset).message(OF_COPY)));
+        return messages;
+    }
+
+    private static String reason(String text) {
+        return text.isEmpty()
                 ? ""
-                : ",\"reason\":\"" + new String(JsonStringEncoder.getInstance().quoteAsString(cause.reason())) + '"';
+                : ",\"reason\":\"" + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    }
+
+    /** The offset and the time of an append's last entry. */
+    private record Last(long offset, long timestamp) {}
+
+    /** @return completes once the last of the erasures is committed; with {@code null} if there is none */
+    private CompletionStage<Last> append(List<String> messages, String writer, UUID logId) {
         int nodes = intake.primary().members().map(all -> all.list().size()).orElse(1);
-        Append append = Append.ofErasure(erasure.message(members + reason), cause.writer(), logId, nodes);
-        Append.Accepted accepted = intake.append(append, OptionalInt.of(TIMEOUT_MS));
-        return accepted.outcome().thenApply(outcome -> {
-            if (!outcome.satisfied()) {
-                throw InDoubtException.ofErasure(outcome.offset());
-            }
-            return new Committed(erasure, outcome.offset(), accepted.timestamp());
-        });
+        CompletionStage<Last> last = CompletableFuture.completedStage(null);
+        for (int from = 0; from < messages.size(); from += MAX_AT_ONCE) {
+            List<String> some = messages.subList(from, Math.min(messages.size(), from + MAX_AT_ONCE));
+            Append.Accepted accepted =
+                    intake.append(Append.ofErasures(some, writer, logId, nodes), OptionalInt.of(TIMEOUT_MS));
+            last = accepted.outcome().thenApply(outcome -> {
+                if (!outcome.satisfied()) {
+                    throw InDoubtException.ofErasure(outcome.offset());
+                }
+                return new Last(outcome.offset(), accepted.timestamp());
+            });
+        }
+        return last;
     }
 }

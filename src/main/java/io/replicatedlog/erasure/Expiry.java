@@ -1,19 +1,23 @@
 package io.replicatedlog.erasure;
 
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.Log;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.primary.PrimaryLog;
+import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.retention.MeasuredAge;
-import io.replicatedlog.settings.StorageConfig;
+import io.replicatedlog.settings.StreamRules;
+import io.replicatedlog.settings.StreamRules.Expire;
 import io.replicatedlog.storage.Storage;
 import io.replicatedlog.time.Clock;
-import java.util.Optional;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
- * Appends an erasure whenever messages of some streams have reached their {@linkplain MeasuredAge measured age}.
+ * Appends an erasure whenever messages of some streams have reached their {@linkplain MeasuredAge measured age}, also if only an archive
+ * still has them.
  *
  * <p>Not thread-safe: run regularly, by one thread at a time, on primaries and secondaries.
  */
@@ -21,57 +25,74 @@ public final class Expiry {
 
     private static final Logger LOG = Logger.getLogger(Expiry.class.getName());
 
-    /** Two erasures are this fraction of the age apart, but at most an hour. */
-    private static final int STEPS = 100;
-
+    /** Two erasures of a selection are a hundredth of the age apart, but at most this long. */
     private static final long MAX_STEP_MS = 3_600_000;
 
-    private final StorageConfig.Expire rule;
-    private final MeasuredAge age;
+    private final StreamRules rules;
+    private final Log log;
     private final PrimaryLog primary;
     private final ErasureRequests requests;
     private final Clock clock;
+    private final UnexpiredMessages unexpired;
 
-    /** In {@link #checkedIn}, these streams have no message below this offset. */
-    private long checked;
+    /** By the age in milliseconds. */
+    private final Map<Long, MeasuredAge> ages = new HashMap<>();
 
-    private Optional<Epoch> checkedIn = Optional.empty();
-    private long dueMs = Long.MIN_VALUE;
+    /** By selection, the time of its next erasure. */
+    private final Map<String, Long> dueMs = new HashMap<>();
+
     private boolean hasWarned;
 
     public Expiry(
-            StorageConfig.Expire rule, Storage storage, PrimaryLog primary, ErasureRequests requests, Clock clock) {
-        this.rule = rule;
-        this.age = new MeasuredAge(storage.log(), primary, rule.ageMs(), storage.note("expiry-" + rule.ageMs()), clock);
+            StreamRules rules,
+            Storage storage,
+            ShownRecords shown,
+            PrimaryLog primary,
+            ErasureRequests requests,
+            Clock clock) {
+        this.rules = rules;
+        this.log = storage.log();
         this.primary = primary;
         this.requests = requests;
         this.clock = clock;
+        this.unexpired = new UnexpiredMessages(rules, shown, storage.note("expiry-messages"), clock);
+        rules.expire()
+                .forEach(rule -> ages.computeIfAbsent(
+                        rule.ageMs(),
+                        ageMs -> new MeasuredAge(log, primary, ageMs, storage.note("expiry-" + ageMs), clock)));
     }
 
     public void run() {
-        age.observe();
-        if (!checkedIn.equals(primary.currentEpoch())) {
-            checkedIn = primary.currentEpoch();
-            checked = 0;
-        }
-        long before = age.expiredBefore();
-        if (!primary.isEstablished() || before <= checked || clock.nowMs() < dueMs) {
-            return;
-        }
+        ages.values().forEach(MeasuredAge::observe);
         try {
-            // After an erasure, the next run checks again. So an erasure that was not committed is repeated.
-            if (requests.expire(new Erasure(rule.streams(), before), checked, "expired after " + rule.age())
-                    .isPresent()) {
-                dueMs = clock.nowMs() + Math.min(MAX_STEP_MS, rule.ageMs() / STEPS);
-            } else {
-                checked = before;
-            }
+            primary.logId().ifPresent(unexpired::follow);
+            unexpired.selections().forEach(this::expire);
             hasWarned = false;
         } catch (ReplicatedLogException e) {
             LOG.log(
                     hasWarned ? Level.FINE : Level.WARNING,
-                    "Expired entries of " + rule.streams() + " are not erased yet; retrying: " + e.getMessage());
+                    "Expired entries are not erased yet; retrying: " + e.getMessage());
             hasWarned = true;
+        }
+    }
+
+    /** The messages are forgotten only once their erasure is committed. So an erasure that is lost is repeated. */
+    private void expire(String selection) {
+        Expire rule = rules.ruleOf(selection).orElseThrow();
+        Erasure erasure = new Erasure(selection, ages.get(rule.ageMs()).expiredBefore());
+        boolean hasExpiredSpan = unexpired.joinBelow(selection, erasure.before());
+        long first = unexpired.first(selection);
+        if (!primary.isEstablished()
+                || first >= erasure.before()
+                || clock.nowMs() < dueMs.getOrDefault(selection, Long.MIN_VALUE)) {
+            return;
+        }
+        boolean isAppended =
+                requests.expire(erasure, first, first < log.start() && hasExpiredSpan, "expired after " + rule.age());
+        if (isAppended || first < log.start()) {
+            dueMs.put(selection, clock.nowMs() + Math.min(MAX_STEP_MS, rule.ageMs() / UnexpiredMessages.SPANS));
+        } else {
+            unexpired.forget(erasure);
         }
     }
 }

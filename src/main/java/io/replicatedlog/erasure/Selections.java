@@ -2,6 +2,7 @@ package io.replicatedlog.erasure;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.reading.EntrySource;
@@ -9,8 +10,10 @@ import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.StreamSummary;
+import io.replicatedlog.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 
 /** Finds the entries that an erasure selects, through the index of streams where that is quicker than reading the log. */
 record Selections(Log log, NamedStreams streams) {
@@ -19,6 +22,11 @@ record Selections(Log log, NamedStreams streams) {
     private static final int FEW_STREAMS = 100;
 
     private static final int PAGE_ENTRIES = 100;
+
+    /** The limit of a count. It is shorter than the time-out of a node that forwards the request. */
+    private static final long COUNT_MS = 4_000;
+
+    private static final int COUNTED_AT_ONCE = 1_000;
 
     /**
      * A part of the log in which an erasure may select messages.
@@ -111,5 +119,45 @@ record Selections(Log log, NamedStreams streams) {
             next = page.next() > next ? page.next() : erasure.before();
         }
         return false;
+    }
+
+    /** @param isComplete false if there may be more */
+    record Count(long messages, long streams, boolean isComplete) {}
+
+    /** Counts the messages that an erasure of streams selects. Reads the index and the earlier erasures, but no message. */
+    Count count(Erasure erasure, Clock clock) {
+        long untilMs = clock.nowMs() + COUNT_MS;
+        Erasures earlier =
+                new Erasures().addFrom(log, 0, streams.named(Erasure.STREAM).end());
+        long messages = 0;
+        long names = 0;
+        String start = erasure.prefix().orElse(erasure.streams());
+        List<StreamSummary> some = streams.list(start, "", erasure.prefix().isPresent() ? COUNTED_AT_ONCE : 1);
+        while (!some.isEmpty()) {
+            for (StreamSummary stream : some) {
+                long before = messages;
+                long[] offsets = {stream.first() - 1};
+                while (offsets.length > 0 && erasure.selects(stream.first(), stream.name())) {
+                    if (clock.nowMs() > untilMs) {
+                        return new Count(messages, names + Long.signum(messages - before), false);
+                    }
+                    offsets = streams.offsets(
+                            stream.name(), offsets[offsets.length - 1] + 1, erasure.before(), COUNTED_AT_ONCE);
+                    messages += LongStream.of(offsets)
+                            .filter(offset ->
+                                    !earlier.select(offset, stream.name()) && !isErasure(offset, stream.name()))
+                            .count();
+                }
+                names += Long.signum(messages - before);
+            }
+            some = some.size() < COUNTED_AT_ONCE
+                    ? List.of()
+                    : streams.list(start, some.get(some.size() - 1).name(), COUNTED_AT_ONCE);
+        }
+        return new Count(messages, names, true);
+    }
+
+    private boolean isErasure(long offset, String stream) {
+        return Erasure.STREAM.equals(stream) && log.erasures(offset, offset + 1).length > 0;
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.health;
 
+import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.Liveness;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -8,11 +9,14 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 
 /**
  * The liveness check, {@code /health/live}: down while {@link Liveness} has a failure. The primary's heartbeats read
- * it.
+ * it, with the fingerprints of {@link NodeRules}.
  */
 @org.eclipse.microprofile.health.Liveness
 @ApplicationScoped
 public class NodeLiveness implements HealthCheck {
+
+    @Inject
+    private NodeRules rules;
 
     @Inject
     private Liveness liveness;
@@ -22,6 +26,7 @@ public class NodeLiveness implements HealthCheck {
         var response = HealthCheckResponse.named(Liveness.CHECK_NAME)
                 .status(liveness.failure().isEmpty());
         liveness.failure().ifPresent(why -> response.withData("reason", why));
+        rules.own().forEach(response::withData);
         return response.build();
     }
 }

@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** Sends heartbeats to other nodes with MicroProfile REST clients. Thread-safe. */
 public final class HeartbeatClients implements AutoCloseable {
@@ -22,8 +24,12 @@ public final class HeartbeatClients implements AutoCloseable {
     /** A client for each member that was ever called; it keeps its connection. */
     private final Map<Member, HeartbeatClient> clients = new ConcurrentHashMap<>();
 
-    public HeartbeatClients(NodeConfig config) {
+    private final BiConsumer<Member, Map<String, String>> reported;
+
+    /** @param reported receives the data of each liveness check that is up */
+    public HeartbeatClients(NodeConfig config, BiConsumer<Member, Map<String, String>> reported) {
         this.config = config;
+        this.reported = reported;
     }
 
     @Override
@@ -40,15 +46,17 @@ public final class HeartbeatClients implements AutoCloseable {
                         member.url(),
                         config.requestTimeoutMs(),
                         config.access().tls()));
-        return () -> CompletableFuture.completedFuture(untraced(() -> ask(client)));
+        return () -> CompletableFuture.completedFuture(untraced(() -> ask(member, client)));
     }
 
     /** Empty if the member is alive. A status other than 503 may be that of a proxy whose call timed out. */
-    private static Optional<Miss> ask(HeartbeatClient client) {
+    private Optional<Miss> ask(Member member, HeartbeatClient client) {
         try {
-            boolean isNode = client.live().getJsonArray("checks").getValuesAs(JsonObject.class).stream()
-                    .anyMatch(check -> Liveness.CHECK_NAME.equals(check.getString("name", "")));
-            return isNode
+            Optional<JsonObject> ofNode = client.live().getJsonArray("checks").getValuesAs(JsonObject.class).stream()
+                    .filter(check -> Liveness.CHECK_NAME.equals(check.getString("name", "")))
+                    .findAny();
+            ofNode.ifPresent(check -> reported.accept(member, data(check)));
+            return ofNode.isPresent()
                     ? Optional.empty()
                     : Optional.of(new Miss("no node of a replicated log answers at this URL yet", true));
         } catch (WebApplicationException e) {
@@ -59,5 +67,11 @@ public final class HeartbeatClients implements AutoCloseable {
         } catch (RuntimeException e) {
             return Optional.of(Miss.of(e));
         }
+    }
+
+    private static Map<String, String> data(JsonObject check) {
+        return check.get("data") instanceof JsonObject data
+                ? data.keySet().stream().collect(Collectors.toMap(name -> name, name -> data.getString(name, "")))
+                : Map.of();
     }
 }

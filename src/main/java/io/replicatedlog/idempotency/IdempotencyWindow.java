@@ -1,6 +1,7 @@
 package io.replicatedlog.idempotency;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
@@ -9,6 +10,7 @@ import io.replicatedlog.runtime.RequestRefusedException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +32,8 @@ import java.util.function.Predicate;
 public final class IdempotencyWindow {
 
     private static final ByteBuffer NO_DIGEST = ByteBuffer.allocate(0);
+
+    private static final BitSet NONE_ERASED = new BitSet(0);
 
     private final Limits limits;
 
@@ -73,9 +77,15 @@ public final class IdempotencyWindow {
      *
      * @param timestamp of its entries
      * @param atMs the time of the append on the monotonic clock; if that is uncertain, a later time
-     * @param digest of its messages; {@code null} until they are read, empty if some of them were trimmed or erased
+     * @param digest of its messages; {@code null} until they are read, empty if some of them were trimmed
+     * @param erased the indexes of the messages that count as empty for the digest; never changed
      */
-    public record Known(long first, int count, long timestamp, long atMs, ByteBuffer digest) {
+    public record Known(long first, int count, long timestamp, long atMs, ByteBuffer digest, BitSet erased) {
+
+        Known(long first, int count, long timestamp, long atMs, ByteBuffer digest) {
+            this(first, count, timestamp, atMs, digest, NONE_ERASED);
+        }
+
         public long last() {
             return first + count - 1;
         }
@@ -165,9 +175,7 @@ public final class IdempotencyWindow {
                 long atMs = nowMs - Math.max(0, presentMs - latestMs);
                 boolean isErased = Entry.isFingerprint(entry.key());
                 hasFingerprints |= isErased;
-                put(
-                        entry.key(),
-                        new Known(offset - count + 1, count, entry.timestamp(), atMs, isErased ? NO_DIGEST : null));
+                put(entry.key(), new Known(offset - count + 1, count, entry.timestamp(), atMs, null));
             }
         }
         covered = records.end();
@@ -176,18 +184,33 @@ public final class IdempotencyWindow {
 
     /** The append under this key, if its messages must still be {@linkplain #read read} before {@link #find}. */
     synchronized Optional<Known> unread(String key) {
-        return Optional.ofNullable(known.get(key)).filter(one -> one.digest() == null);
+        return Optional.ofNullable(known.get(storedKey(key))).filter(one -> one.digest() == null);
+    }
+
+    private String storedKey(String key) {
+        return hasFingerprints && !known.containsKey(key) ? Entry.fingerprint(key) : key;
     }
 
     /**
-     * Sets the messages of the append under a key.
+     * Sets the entries of the append under a key. An erased entry still has its stream, which a repetition must match.
      *
-     * @param messages empty if some of them were trimmed or erased
-     * @param streams the name of the stream of each message; {@code ""} for none
+     * @param entries empty if some of them were trimmed
      */
-    synchronized void read(String key, Known one, List<byte[]> messages, List<String> streams) {
-        ByteBuffer digest = messages.isEmpty() ? NO_DIGEST : digest(messages, streams);
-        known.replace(key, one, new Known(one.first(), one.count(), one.timestamp(), one.atMs(), digest));
+    synchronized void read(String key, Known one, List<Entry> entries) {
+        BitSet erased = new BitSet(0);
+        for (int i = 0; i < entries.size(); i++) {
+            erased.set(i, entries.get(i).kind() == Entry.Kind.ERASED);
+        }
+        ByteBuffer digest = entries.isEmpty()
+                ? NO_DIGEST
+                : digest(
+                        entries.stream()
+                                .map(entry -> entry.message().getBytes(UTF_8))
+                                .toList(),
+                        entries.stream().map(Entry::stream).toList(),
+                        erased);
+        known.replace(
+                storedKey(key), one, new Known(one.first(), one.count(), one.timestamp(), one.atMs(), digest, erased));
     }
 
     /**
@@ -201,8 +224,7 @@ public final class IdempotencyWindow {
      */
     public synchronized Optional<Known> find(KeyedAppend append, long end, long nowMs) {
         forget(end, nowMs);
-        String key =
-                hasFingerprints && !known.containsKey(append.key()) ? Entry.fingerprint(append.key()) : append.key();
+        String key = storedKey(append.key());
         Known earlier = known.get(key);
         if (!isComplete() || earlier != null && earlier.digest() == null) {
             throw new RequestRefusedException(
@@ -218,7 +240,8 @@ public final class IdempotencyWindow {
             append.since().ifPresent(since -> requireAllKnown(since, end));
             return Optional.empty();
         }
-        if (earlier.digest().hasRemaining() && !earlier.digest().equals(digest(append.messages(), append.streams()))) {
+        if (earlier.digest().hasRemaining()
+                && !earlier.digest().equals(digest(append.messages(), append.streams(), earlier.erased()))) {
             throw new RequestRefusedException(
                     RequestRefusedException.Reason.KEY_REUSED,
                     "This Idempotency-Key was used for " + earlier.count() + " other "
@@ -248,7 +271,7 @@ public final class IdempotencyWindow {
      */
     public synchronized void add(KeyedAppend append, long first, long timestamp, long nowMs) {
         int count = append.messages().size();
-        ByteBuffer digest = digest(append.messages(), append.streams());
+        ByteBuffer digest = digest(append.messages(), append.streams(), NONE_ERASED);
         put(append.key(), new Known(first, count, timestamp, nowMs, digest));
         forget(first + count, nowMs);
     }
@@ -282,10 +305,11 @@ public final class IdempotencyWindow {
         return one.last() < end - limits.entries() || nowMs - one.atMs() > limits.ageMs();
     }
 
-    private static ByteBuffer digest(List<byte[]> messages, List<String> streams) {
+    private static ByteBuffer digest(List<byte[]> messages, List<String> streams, BitSet erased) {
         try {
             MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
-            for (byte[] message : messages) {
+            for (int i = 0; i < messages.size(); i++) {
+                byte[] message = erased.get(i) ? new byte[0] : messages.get(i);
                 sha256.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, message.length));
                 sha256.update(message);
             }

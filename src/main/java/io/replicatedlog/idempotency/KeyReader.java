@@ -1,6 +1,5 @@
 package io.replicatedlog.idempotency;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.WARNING;
 
 import io.replicatedlog.idempotency.IdempotencyWindow.Gap;
@@ -104,19 +103,10 @@ public final class KeyReader {
     /** Reads the messages of an earlier append under this key, if needed. Call it before looking for the key. */
     public void prepare(String key) {
         wake();
-        window.unread(key).ifPresent(one -> {
-            List<Entry> entries = entries(one);
-            window.read(
-                    key,
-                    one,
-                    entries.stream()
-                            .map(entry -> entry.message().getBytes(UTF_8))
-                            .toList(),
-                    entries.stream().map(Entry::stream).toList());
-        });
+        window.unread(key).ifPresent(one -> window.read(key, one, entries(one)));
     }
 
-    /** @return empty if some of them were trimmed or erased */
+    /** @return empty if some of them were trimmed */
     private List<Entry> entries(Known one) {
         List<Entry> entries = new ArrayList<>();
         try {
@@ -128,7 +118,7 @@ public final class KeyReader {
                 }
                 page.forEach(entries::add);
             }
-            return entries.stream().anyMatch(entry -> entry.kind() == Entry.Kind.ERASED) ? List.of() : entries;
+            return entries;
         } catch (TrimmedException e) {
             return List.of();
         }

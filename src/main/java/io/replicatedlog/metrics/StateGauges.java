@@ -17,6 +17,7 @@ import io.replicatedlog.primary.Replication.SecondaryStatus;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.storage.Storage;
@@ -51,6 +52,9 @@ public class StateGauges {
 
     /** The members with gauges. Guarded by the monitor. */
     private final Set<Member> registered = new HashSet<>();
+
+    @Inject
+    private NodeRules rules;
 
     @Inject
     private NodeThreads threads;
@@ -125,6 +129,10 @@ public class StateGauges {
                 "replicatedlog.kept.files",
                 "Files with removed entries that an operator must delete",
                 () -> storage.keptFiles().size());
+        gauge(
+                "replicatedlog.protection.rules",
+                "Names and prefixes in replicatedlog.protect",
+                () -> config.storage().erase().rules().protect().size());
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);
         gauge("replicatedlog.subscribers", "Open event streams", subscriptions::size);
         gauge("replicatedlog.streams", "Names in the index of streams", streams::count);
@@ -203,6 +211,11 @@ public class StateGauges {
                 "replicatedlog.secondary.healthy",
                 "1 while the secondary answers heartbeats",
                 status -> status.health() == Health.HEALTHY ? 1 : 0);
+        gauge(
+                member,
+                "replicatedlog.secondary.other.rules",
+                "1 while the secondary has other protection, expiry, retention or revoked tokens",
+                status -> rules.differences(member).isEmpty() ? 0 : 1);
     }
 
     private double freeBytes() {

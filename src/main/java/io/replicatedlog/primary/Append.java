@@ -7,6 +7,7 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.primary.PendingAppends.Outcome;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -99,13 +100,13 @@ public record Append(
         return new Append("", messages, w, OptionalLong.empty());
     }
 
-    /** An erasure in the log with this id. A majority must hold it, which commits it. */
-    public static Append ofErasure(String message, String writer, UUID logId, int members) {
+    /** Erasures in the log with this id. A majority must hold them, which commits them. */
+    public static Append ofErasures(List<String> messages, String writer, UUID logId, int members) {
         return new Append(
                 "",
                 OptionalLong.empty(),
-                List.of(message.getBytes(UTF_8)),
-                new AppendStreams(List.of(Erasure.STREAM), Map.of()),
+                messages.stream().map(message -> message.getBytes(UTF_8)).toList(),
+                new AppendStreams(Collections.nCopies(messages.size(), Erasure.STREAM), Map.of()),
                 WriteQuorum.majority(members),
                 Set.of(),
                 Optional.of(logId),

@@ -29,6 +29,16 @@ public interface EntrySource {
      */
     Page page(long from, int most, long enoughBytes);
 
+    /** The same source, whose pages have the erased entries, as those of the whole log do. */
+    default EntrySource withErased() {
+        return this;
+    }
+
+    /** Returns true if pages from an offset on leave erased entries out; for a prefix, also if they may. Reads no page. */
+    default boolean lacksErased(long from) {
+        return false;
+    }
+
     /** The offset at which a read without one starts. */
     long first();
 

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
  * @param end the offset that a client expects in a conditional append: the end of the log, or {@code until} for a
  *     source with gaps
  * @param isTrimmed whether the client asked for everything, and earlier entries were trimmed or may have been
+ * @param lacksErased whether erased entries are left out, or may be
  * @param committed the committed offset that this node knows
  */
 public record Excerpt(
@@ -24,6 +25,7 @@ public record Excerpt(
         long enoughBytes,
         long end,
         boolean isTrimmed,
+        boolean lacksErased,
         long committed) {
 
     /** Receives one entry after the other. */
@@ -36,7 +38,8 @@ public record Excerpt(
      *
      * @return the offset from which the next read continues
      * @throws io.replicatedlog.log.TrimmedException if the next entries were trimmed meanwhile
-     * @throws EntriesReplacedException if the next entries are gone, or would not follow those that were read
+     * @throws EntriesReplacedException if the next entries are gone, would not follow those that were read, or were erased
+     *     after the answer had called itself whole
      */
     public long read(Reader reader) throws IOException {
         Page page = first;
@@ -56,7 +59,9 @@ public record Excerpt(
             }
             int most = (int) Math.min(LogPages.PAGE_ENTRIES, until - next);
             page = source.page(next, most, Math.min(LogPages.PAGE_BYTES, bytesLeft));
-            if (page.next() == next || last != null && !isStillThere(last, next)) {
+            if (page.next() == next
+                    || page.lacksErased() && !lacksErased
+                    || last != null && !isStillThere(last, next)) {
                 throw new EntriesReplacedException(next);
             }
         }

@@ -138,7 +138,10 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
         long until = until(source, request, found);
         long enoughBytes = request.isPage() ? ReadRequest.PAGE_BYTES : Long.MAX_VALUE;
         long shownEnd = source.hasGaps() ? until : found.end();
-        return new Excerpt(log, source, found.page(), until, enoughBytes, shownEnd, found.isTrimmed(), committed.get());
+        Page first = found.page();
+        boolean lacksErased = first.lacksErased() || first.next() < until && source.lacksErased(first.next());
+        return new Excerpt(
+                log, source, first, until, enoughBytes, shownEnd, found.isTrimmed(), lacksErased, committed.get());
     }
 
     /** An answer ends with the range of time, the limit of entries or the source, whichever comes first. */

@@ -1,9 +1,13 @@
 package io.replicatedlog.reading;
 
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
+import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Reads the records that clients may see. An erased message stays in the files for some minutes, so this class hides it: a
@@ -49,6 +53,14 @@ public final class ShownRecords {
     /** One record; none at or after the end of the log. */
     public Records one(long offset, ReadLevel level) {
         return read(level, () -> log.read(offset, 1, 1));
+    }
+
+    /** The committed erasures that may select entries from an offset on. */
+    public Stream<Erasure> erasuresOf(long from) {
+        return LongStream.of(log.erasures(from, readers.end(ReadLevel.COMMITTED)))
+                .mapToObj(offset -> Erasure.at(log, offset))
+                .flatMap(Optional::stream)
+                .filter(erasure -> erasure.before() > from);
     }
 
     private Records read(ReadLevel level, Supplier<Records> stored) {

@@ -317,9 +317,7 @@ public final class NodeConfigReader {
                 new StorageConfig.Erase(
                         number("replicatedlog.erase-period-ms", 300_000L, 100, DAY_MS),
                         number("replicatedlog.erase-bytes-per-second", 16L * MIB, 64 * 1024, 4096L * MIB),
-                        StorageConfig.Expire.parse(
-                                "replicatedlog.expire",
-                                value("replicatedlog.expire").orElse(""))));
+                        StreamRules.read(this::value)));
     }
 
     private OptionalLong retention(String property, long min) {

@@ -1,14 +1,8 @@
 package io.replicatedlog.settings;
 
-import io.replicatedlog.log.Erasure;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The storage settings of this node.
@@ -39,41 +33,7 @@ public record StorageConfig(
      * @param periodMs the shortest time from one rewrite of files for erasures to the next
      * @param bytesPerSecond the highest rate of a rewrite
      */
-    public record Erase(long periodMs, long bytesPerSecond, List<Expire> expire) {}
-
-    /**
-     * A rule that erases old entries.
-     *
-     * @param streams a name, or a prefix with {@code *}
-     * @param age as the operator wrote it, such as {@code 90d}
-     */
-    public record Expire(String streams, String age, long ageMs) {
-
-        private static final Pattern RULE = Pattern.compile("(\\S+?)\\s*=\\s*(([1-9][0-9]{0,5})([smhd]))");
-        private static final Map<String, Long> UNIT_MS =
-                Map.of("s", 1_000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
-
-        /** @throws ConfigurationException if a rule is invalid */
-        static List<Expire> parse(String property, String rules) {
-            return Stream.of(rules.split(","))
-                    .map(String::strip)
-                    .filter(rule -> !rule.isEmpty())
-                    .map(text -> {
-                        Matcher rule = RULE.matcher(text);
-                        if (!rule.matches() || !Erasure.isSelection(rule.group(1))) {
-                            throw new ConfigurationException(
-                                    property,
-                                    text,
-                                    "STREAM=AGE or PREFIX*=AGE, comma-separated, with an age in s, m, h or d, such as mail-*=90d");
-                        }
-                        return new Expire(
-                                rule.group(1),
-                                rule.group(2),
-                                Long.parseLong(rule.group(3)) * UNIT_MS.get(rule.group(4)));
-                    })
-                    .toList();
-        }
-    }
+    public record Erase(long periodMs, long bytesPerSecond, StreamRules rules) {}
 
     /**
      * The settings of the regular check of stored files for damage.

@@ -14,12 +14,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The committed entries that carry one name, without the erased ones.
+ * The committed entries that carry one name.
  *
  * @param extendIndex extends the index on another thread. A commit runs it through {@link WaitingReaders#moved}; the index
  *     then calls {@link WaitingReaders#reached} for each stream with a new entry
  */
-record NamedStream(String name, Log log, ShownRecords shown, StreamIndex index, Runnable extendIndex)
+record NamedStream(
+        String name, Log log, ShownRecords shown, StreamIndex index, Runnable extendIndex, boolean showsErased)
         implements EntrySource {
 
     @Override
@@ -44,7 +45,7 @@ record NamedStream(String name, Log log, ShownRecords shown, StreamIndex index, 
                     return new Page(entries, offset, bytes, lacksErased); // the log was replaced
                 }
                 next = offset + 1;
-                if (one.kindAt(offset) == Entry.Kind.ERASED) {
+                if (one.kindAt(offset) == Entry.Kind.ERASED && !showsErased) {
                     next = lacksErased ? next : Math.max(next, erasedBefore(end));
                     lacksErased = true;
                     continue;
@@ -57,6 +58,22 @@ record NamedStream(String name, Log log, ShownRecords shown, StreamIndex index, 
             }
         } while (lacksErased && offsets.length > 0);
         return new Page(entries, Math.max(from, end), bytes, lacksErased);
+    }
+
+    @Override
+    public EntrySource withErased() {
+        return new NamedStream(name, log, shown, index, extendIndex, true);
+    }
+
+    @Override
+    public boolean lacksErased(long from) {
+        long end = index.catchUp();
+        long erasedBefore = erasedBefore(end);
+        return !showsErased
+                && (erasedBefore > from && between(from, erasedBefore, 1).length > 0
+                        || shown.erasuresOf(from)
+                                .anyMatch(erasure -> erasure.isOfOneEntry()
+                                        && between(erasure.before() - 1, erasure.before(), 1).length > 0));
     }
 
     /** The end of this stream's erased beginning, which a read jumps over. */
@@ -96,7 +113,7 @@ record NamedStream(String name, Log log, ShownRecords shown, StreamIndex index, 
         }
         try {
             Records one = shown.one(last, ReadLevel.COMMITTED);
-            if (!one.isEmpty() && one.kindAt(last) == Entry.Kind.ERASED) {
+            if (!one.isEmpty() && one.kindAt(last) == Entry.Kind.ERASED && !showsErased) {
                 return new Page(List.of(), Math.max(end, last + 1), 0, true);
             }
             List<Entry> entries =

@@ -163,12 +163,12 @@ public final class NamedStreams {
 
     /** One stream, to read or follow it. An unknown stream is empty. */
     public EntrySource named(String name) {
-        return new NamedStream(name, log, source.shown(), index, extendIndex);
+        return new NamedStream(name, log, source.shown(), index, extendIndex, false);
     }
 
     /** All streams whose names start with a prefix, to read or follow them. */
     public EntrySource withPrefix(String prefix) {
-        return new StreamsWithPrefix(prefix, source.shown());
+        return new StreamsWithPrefix(prefix, source.shown(), false);
     }
 
     /** Lists streams with entries, in the order of their names, after the name {@code after}. */
@@ -182,10 +182,15 @@ public final class NamedStreams {
         return index.ask(index.catchUp(), runs -> runs.between(name, from, until, 1)).length > 0;
     }
 
+    /** The first offsets of a stream's committed entries in {@code [from, until)}, erased or not. */
+    public long[] offsets(String name, long from, long until, int most) {
+        long end = index.catchUp();
+        return index.ask(end, runs -> runs.between(name, Math.max(from, log.start()), Math.min(until, end), most));
+    }
+
     /** Counts a stream's committed entries from an offset on, erased or not, up to a limit. */
     public int countEntries(String name, long from, int most) {
-        long end = index.catchUp();
-        return index.ask(end, runs -> runs.between(name, Math.max(from, log.start()), end, most)).length;
+        return offsets(name, from, Long.MAX_VALUE, most).length;
     }
 
     /** Closes the store. The next start reads the entries that were not saved from the log. */

@@ -1,6 +1,7 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
@@ -11,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The committed entries of all streams whose names start with a prefix. Filters the log, and so needs no index. */
-record StreamsWithPrefix(String prefix, ShownRecords shown) implements EntrySource {
+record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased) implements EntrySource {
 
     /** A page ends after this many bytes of records were examined, also if it is empty. */
     static final long MAX_EXAMINED_BYTES = 32L << 20;
@@ -32,7 +33,7 @@ record StreamsWithPrefix(String prefix, ShownRecords shown) implements EntrySour
             for (; next < records.end(); next++) {
                 String name = records.streamAt(next);
                 boolean isOurs = name != null && name.startsWith(prefix);
-                if (isOurs && records.kindAt(next) == Entry.Kind.ERASED) {
+                if (isOurs && records.kindAt(next) == Entry.Kind.ERASED && !showsErased) {
                     lacksErased = true;
                 } else if (isOurs) {
                     entries.add(records.entryAt(next));
@@ -45,6 +46,26 @@ record StreamsWithPrefix(String prefix, ShownRecords shown) implements EntrySour
             examined += records.sizeInBytes();
         }
         return new Page(entries, next, bytes, lacksErased);
+    }
+
+    @Override
+    public EntrySource withErased() {
+        return new StreamsWithPrefix(prefix, shown, true);
+    }
+
+    @Override
+    public boolean lacksErased(long from) {
+        return !showsErased && shown.erasuresOf(from).anyMatch(this::maySelect);
+    }
+
+    private boolean maySelect(Erasure erasure) {
+        if (!erasure.isOfOneEntry()) {
+            return erasure.streams().startsWith(prefix)
+                    || erasure.prefix().filter(prefix::startsWith).isPresent();
+        }
+        Records one = shown.log().read(erasure.before() - 1, 1, 1);
+        String name = one.isEmpty() ? null : one.streamAt(one.first());
+        return name != null && name.startsWith(prefix);
     }
 
     @Override

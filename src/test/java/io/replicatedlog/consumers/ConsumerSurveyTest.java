@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.consumers.ConsumerSurvey.Consumer;
 import io.replicatedlog.consumers.ConsumerSurvey.Result;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.SampleRecords;
@@ -153,6 +154,47 @@ class ConsumerSurveyTest {
 
         assertThat(survey.run()).isEqualTo(new Result(List.of(), Map.of(), true));
         assertThat(log.end()).isEqualTo(2);
+    }
+
+    @Test
+    void shouldForgetAnUnreadEntryThatIsErased() {
+        position("billing", "order-*", 0);
+        append("order-1", "unread");
+        assertThat(ages()).containsExactly(999.0);
+
+        erase(1);
+
+        assertThat(ages()).containsExactly(0.0);
+    }
+
+    @Test
+    void shouldCountNoErasedRecordAlsoAfterItsTrim() {
+        List.of("a", "b").forEach(message -> append("failed:billing", message));
+        append("consumer:billing", "{\"streams\":\"orders\",\"next\":2,\"failed\":2}");
+        assertThat(only().failed()).isEqualTo(2);
+
+        erase(0);
+        assertThat(List.of(only(), only())).allMatch(consumer -> consumer.failed() == 1);
+
+        log.trim(2);
+        assertThat(only().failed()).isOne();
+        assertThat(log.end()).as("one corrected position").isEqualTo(5);
+    }
+
+    private void erase(long offset) {
+        String message = Erasure.ofEntry(offset).message("");
+        log.append(SampleRecords.records(List.of(new Entry(
+                log.end(),
+                0,
+                0,
+                0,
+                "",
+                Erasure.STREAM,
+                RecordFormat.UNKNOWN_PREVIOUS,
+                message,
+                Entry.Kind.ERASURE,
+                ""))));
+        node.committed.raise(log.end());
     }
 
     private Consumer only() {

@@ -1,71 +1,48 @@
 package io.replicatedlog.erasure;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.opentelemetry.api.trace.SpanContext;
-import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.read.BackupStream;
 import io.replicatedlog.backup.Restore;
+import io.replicatedlog.erasure.ErasureRequests.Preview;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.SimulatedDisk;
-import io.replicatedlog.log.segments.SegmentedLog;
-import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.StreamMovedException;
-import io.replicatedlog.primary.WriteQuorum;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
-import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.LogLines;
-import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
-import io.replicatedlog.settings.NodeConfig;
-import io.replicatedlog.settings.NodeConfigReader;
-import io.replicatedlog.storage.PeerCopies;
 import io.replicatedlog.storage.Storage;
-import io.replicatedlog.time.ManualTime;
-import io.replicatedlog.tracing.Tracing;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
-import java.util.Random;
-import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One node with files, in virtual time, from the request to the bytes on its disk. */
-class ErasingNodeTest {
-
-    private static final ErasureRequests.Cause CAUSE = new ErasureRequests.Cause("request \"4711\"", "alice");
+class ErasingNodeTest extends LoneNode {
 
     private final SimulatedDisk disk = new SimulatedDisk();
-    private final Map<String, String> settings =
-            new HashMap<>(Map.of("replicatedlog.nodes", "http://a:1", "replicatedlog.advertised-url", "http://a:1"));
-    private ManualTime time;
-    private ReplicatedLogNode node;
+
+    @Override
+    Disk disk() {
+        return disk;
+    }
 
     @Test
     void shouldHideMessagesAtOnceAndRemoveThemFromTheFilesSoon() {
@@ -167,25 +144,35 @@ class ErasingNodeTest {
         Instant until = Instant.ofEpochMilli(time.wallClockMs());
         append("mail-1", "new");
 
-        node.erasures().eraseStreams("mail-*", Optional.of(until), CAUSE);
+        node.erasures().ofStreams("mail-*", Optional.of(until), false).append(CAUSE);
         time.advance(2_000);
 
         assertThat(entries(node.streams().withPrefix("mail-")))
                 .extracting(Entry::message)
                 .containsExactly("new");
         assertThat(files()).doesNotContain("old ");
-        assertRefused(Reason.NOTHING_TO_ERASE, () -> node.erasures().eraseStreams("mail-*", Optional.of(until), CAUSE));
+        assertRefused(
+                Reason.NOTHING_TO_ERASE,
+                () -> node.erasures()
+                        .ofStreams("mail-*", Optional.of(until), false)
+                        .append(CAUSE));
     }
 
     @Test
     void shouldRefuseWhatWouldEraseNothing() {
         start();
         append("customer-1", "a secret");
-        node.erasures().eraseEntry(0, CAUSE);
+        node.erasures().ofEntry(0, false, any -> {}).append(CAUSE);
 
-        assertRefused(Reason.NOTHING_TO_ERASE, () -> node.erasures().eraseEntry(0, CAUSE));
-        assertRefused(Reason.CANNOT_ERASE, () -> node.erasures().eraseEntry(1, CAUSE));
-        assertRefused(Reason.NOT_COMMITTED, () -> node.erasures().eraseEntry(2, CAUSE));
+        assertRefused(
+                Reason.NOTHING_TO_ERASE,
+                () -> node.erasures().ofEntry(0, false, any -> {}).append(CAUSE));
+        assertRefused(
+                Reason.CANNOT_ERASE,
+                () -> node.erasures().ofEntry(1, false, any -> {}).append(CAUSE));
+        assertRefused(
+                Reason.NOT_COMMITTED,
+                () -> node.erasures().ofEntry(2, false, any -> {}).append(CAUSE));
         for (String streams : List.of("customer-1", "customer-*", "unknown", Erasure.STREAM)) {
             assertRefused(Reason.NOTHING_TO_ERASE, () -> erase(streams));
         }
@@ -200,13 +187,17 @@ class ErasingNodeTest {
     void shouldRecordAnErasureOfTrimmedMessagesOnlyOnRequest() {
         start();
         append("customer-1", "archived");
-        assertRefused(Reason.NOTHING_TO_ERASE, () -> node.erasures().eraseTrimmedStreams("customer-", CAUSE));
+        assertRefused(
+                Reason.NOTHING_TO_ERASE,
+                () -> node.erasures()
+                        .ofStreams("customer-", Optional.empty(), true)
+                        .append(CAUSE));
         append("customer-2", "kept");
         node.primaryLog().trim(1);
         assertThatThrownBy(() -> erase("customer-1")).hasMessageContaining("--trimmed");
 
-        finish(node.erasures().eraseTrimmedStreams("customer-1", CAUSE));
-        finish(node.erasures().eraseTrimmedEntry(0, CAUSE));
+        finish(node.erasures().ofStreams("customer-1", Optional.empty(), true).append(CAUSE));
+        finish(node.erasures().ofEntry(0, true, any -> {}).append(CAUSE));
         time.advance(400_000);
 
         assertThat(Erasure.at(node.storage().log(), 2)).contains(new Erasure("customer-1", 2));
@@ -266,6 +257,79 @@ class ErasingNodeTest {
                 .doesNotContain("secret");
     }
 
+    @Test
+    void shouldNameTheRuleThatProtectsAStream() {
+        settings.put("replicatedlog.protect", " audit-* ,ledger,");
+        start();
+        List.of("audit-1", "ledger", "ledger-2", "other").forEach(stream -> append(stream, "in " + stream));
+        node.primaryLog().trim(1);
+
+        for (String streams : List.of("audit-1", "audit-9*", "audit-*", "a*")) {
+            assertThatThrownBy(() -> node.erasures().ofStreams(streams, Optional.empty(), true))
+                    .hasMessageContaining("the rule audit-*");
+        }
+        assertThatThrownBy(() -> erase("ledger*")).hasMessageContaining("the rule ledger");
+        assertThatThrownBy(() -> node.erasures().ofEntry(1, false, any -> {})).hasMessageContaining("the rule ledger");
+        assertRefused(Reason.CANNOT_ERASE, () -> node.erasures().ofEntry(0, true, any -> {}));
+        assertThat(node.storage().log().end()).isEqualTo(4);
+        erase("ledger-*");
+    }
+
+    @Test
+    void shouldCountWhatAnErasureWouldTake() {
+        start();
+        IntStream.range(0, 2_500).forEach(i -> append("mail-" + i % 1_200, "mail " + i));
+        append("mailbox", "other");
+        append("failed:sender", "{\"stream\":\"mail-2\",\"offset\":2,\"message\":\"mail 2\"}");
+        erase("mail-0");
+        finish(node.erasures().ofEntry(1, false, any -> {}).append(CAUSE));
+        long end = node.storage().log().end();
+
+        assertThat(node.erasures().ofStreams("mail-*", Optional.empty(), false).preview())
+                .isEqualTo(new Preview(2_496, 1_199, 1, true));
+        assertThat(node.erasures().ofStreams("mail-1", Optional.empty(), false).preview())
+                .isEqualTo(new Preview(2, 1, 0, true));
+        assertThat(node.erasures().ofEntry(2, false, any -> {}).preview()).isEqualTo(new Preview(1, 1, 1, true));
+        assertThat(node.storage().log().end()).isEqualTo(end);
+    }
+
+    @Test
+    void shouldEraseThousandsOfCopiesAndTheirCopiesBeforeItAnswers() {
+        start();
+        append("customer-1", "a secret");
+        for (int i = 0; i < 2_100; i++) {
+            append(
+                    "failed:mailer-" + i % 150,
+                    "{\"stream\":\"customer-1\",\"offset\":0,\"attempts\":" + i + ",\"message\":\"a secret\"}");
+        }
+        append("failed:a", "{\"stream\":\"failed:mailer-0\",\"offset\":1,\"message\":\"a secret\"}");
+        append("failed:a", "{\"stream\":\"customer-2\",\"offset\":0}");
+
+        erase("customer-1");
+
+        assertThat(entries(node.streams().withPrefix("failed:")))
+                .extracting(Entry::message)
+                .containsExactly("{\"stream\":\"customer-2\",\"offset\":0}");
+    }
+
+    @Test
+    void shouldAppendOnlyTheNarrowerErasuresThatHaveMessagesAlsoAfterATrim() {
+        settings.put("replicatedlog.expire", "mail-*=10m,mail-legal-*=10y");
+        start();
+        List.of("mail-1", "mail-le", "mail-legal-1", "mail-list").forEach(stream -> append(stream, "in " + stream));
+        time.advance(70_000);
+        node.primaryLog().trim(3);
+        start();
+
+        time.advance(3_600_000);
+        node.primaryLog().trim(4);
+        time.advance(3_600_000);
+
+        assertThat(messages(Erasure.STREAM))
+                .extracting(message -> message.split("\"")[3])
+                .containsExactlyInAnyOrder("mail-1*", "mail-le", "mail-li*");
+    }
+
     private void backUp(long from, OutputStream out) throws IOException {
         new BackupStream(
                         node.shown(),
@@ -276,101 +340,9 @@ class ErasingNodeTest {
                 .write(out);
     }
 
-    private void start() {
-        build();
-        node.start();
-        time.advance(5_000);
-        assertThat(node.primaryLog().isEstablished()).isTrue();
-    }
-
-    /** A new process on the same disk. The tasks of the earlier one never run again. */
-    private void build() {
-        long wallClockMs = time == null ? 1_000_000_000_000L : time.wallClockMs();
-        time = new ManualTime();
-        time.setWallClock(wallClockMs);
-        NodeConfig config =
-                new NodeConfigReader(name -> Optional.ofNullable(settings.get(name)), 1 << 30, type -> false).read();
-        Executor later = task -> time.after(0, task);
-        node = new ReplicatedLogNode(
-                config,
-                new Liveness(),
-                new ReadOnlyMode(),
-                signals -> open(config, signals),
-                ReplicatedLogNode.Connections.NONE,
-                new ReplicatedLogNode.Runtime(
-                        new ReplicatedLogNode.Threads(later, later, later, Runnable::run),
-                        time,
-                        time,
-                        new Random(1),
-                        () -> new UUID(1, 1),
-                        0,
-                        1_000,
-                        5_000),
-                Tracing.none(),
-                new ReplicatedLogNode.Listener() {});
-    }
-
-    private Storage open(NodeConfig config, Storage.Signals signals) {
-        Storage.Bounds bounds =
-                new Storage.Bounds(new SegmentedLog.Limits(config.storage().segmentBytes(), 0), 5_000);
-        try {
-            return Storage.inFiles(disk, bounds, new UUID(2, 2), PeerCopies.of(List::of, 1), signals, time, left -> {});
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private long append(String stream, String message) {
-        return append(stream, message, Map.of());
-    }
-
-    /** The message is also the key. */
-    private long append(String stream, String message, Map<String, Long> expected) {
-        Append append = new Append(
-                message,
-                OptionalLong.empty(),
-                List.of(message.getBytes(UTF_8)),
-                new AppendStreams(List.of(stream), expected),
-                new WriteQuorum(1),
-                Set.of(),
-                Optional.empty(),
-                SpanContext.getInvalid(),
-                "shop",
-                Entry.Kind.MESSAGE);
-        return finish(node.append(append, OptionalInt.empty()).outcome()).offset();
-    }
-
-    private void erase(String streams) {
-        finish(node.erasures().eraseStreams(streams, Optional.empty(), CAUSE));
-    }
-
-    private <T> T finish(CompletionStage<T> stage) {
-        time.advance(0);
-        assertThat(stage).isCompleted();
-        return stage.toCompletableFuture().join();
-    }
-
-    private List<String> messages(String stream) {
-        return entries(node.streams().named(stream)).stream()
-                .map(Entry::message)
-                .toList();
-    }
-
-    private static List<Entry> entries(EntrySource source) {
-        return source.page(0, 1_000, Long.MAX_VALUE).entries();
-    }
-
     private String files() {
         return disk.list().stream()
                 .map(name -> new String(disk.content(name), US_ASCII))
                 .collect(joining());
-    }
-
-    private void assertRefused(Reason reason, ThrowingCallable request) {
-        time.advance(0);
-        assertThatThrownBy(request)
-                .isInstanceOfSatisfying(
-                        RequestRefusedException.class,
-                        refused -> assertThat(refused.reason()).isEqualTo(reason));
     }
 }

@@ -89,7 +89,7 @@ class ExcerptTest {
         SampleReads node = new SampleReads(log);
         node.commit(1, "s", "s", "s");
         EntrySource stream = node.streams.named("s");
-        Excerpt excerpt = new Excerpt(log, stream, stream.page(0, 1, 1), 3, Long.MAX_VALUE, 3, false, 3);
+        Excerpt excerpt = new Excerpt(log, stream, stream.page(0, 1, 1), 3, Long.MAX_VALUE, 3, false, false, 3);
         log.clear();
         node.commit(2, "s", "s", "s");
 
@@ -98,7 +98,8 @@ class ExcerptTest {
 
     private static Excerpt excerpt(Log log, long until, long enoughBytes) {
         EntrySource source = new SampleReads(log).wholeLog;
-        return new Excerpt(log, source, source.page(0, (int) until, enoughBytes), until, enoughBytes, until, false, 0);
+        return new Excerpt(
+                log, source, source.page(0, (int) until, enoughBytes), until, enoughBytes, until, false, false, 0);
     }
 
     /** The same log, trimmed as soon as it was read from an offset. */

@@ -91,7 +91,8 @@ class LastingFailureTest {
                     cluster.primary
                             .process()
                             .erasures()
-                            .eraseEntry(cluster.primary.committed() - 1, new ErasureRequests.Cause("", ""));
+                            .ofEntry(cluster.primary.committed() - 1, false, any -> {})
+                            .append(new ErasureRequests.Cause("", ""));
                 }),
                 new Row("a disk hangs", "paused: no heartbeat", cluster -> cluster.secondary.disk.hang(HOUR_MS)),
                 new Row("a repair has no source", "The damage is not repaired yet", cluster -> {

@@ -55,6 +55,39 @@ class AuditBenchmark {
         }
     }
 
+    /** Of each ten entries, nine are in three streams {@code audit-…}, and one is in {@code ledger}. */
+    @Test
+    void shouldMeasureChosenStreamsAndTheWayBack() throws Exception {
+        try (node) {
+            Files.createDirectories(folder);
+            PreparedLog.write(
+                    node,
+                    URI.create(node.url()),
+                    ENTRIES,
+                    MESSAGE_BYTES,
+                    offset -> offset % 10 == 0 ? "ledger" : "audit-" + offset % 3);
+            node.launch().awaitReady();
+            await().atMost(Duration.ofMinutes(5)).until(node::leads);
+            for (String streams : List.of("", " audit-*", " ledger")) {
+                seconds("read" + streams); // compiles the node's code
+            }
+
+            int number = 0;
+            for (String streams : List.of("", "audit-*", "ledger", "audit-0,audit-1,audit-2,ledger")) {
+                String evidence = " chosen-" + ++number + " --key key-" + number;
+                seconds("audit init" + evidence + (streams.isEmpty() ? "" : " --streams " + streams));
+                say(
+                        "%s: seal %.1f s, verify %.1f s",
+                        streams.isEmpty() ? "the whole log" : streams,
+                        seconds("audit seal" + evidence),
+                        seconds("audit verify chosen-" + number + " --keep 7y"));
+            }
+            seconds("backup archive/");
+            say("restore of all entries: %.1f s", seconds("restore archive all"));
+            say("restore --until the last one: %.1f s", seconds("restore archive most --until " + (ENTRIES - 1)));
+        }
+    }
+
     private static void sayRate(String command, double seconds, double readSeconds) {
         say("%s: %.1f s, %.0f/s, %.2f of the rate of read", command, seconds, ENTRIES / seconds, readSeconds / seconds);
     }

@@ -4,6 +4,7 @@ import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
@@ -14,6 +15,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.LongFunction;
 
 /** Writes the files of a node with a long history: a log with this number of entries, all committed. */
 final class PreparedLog {
@@ -25,6 +27,12 @@ final class PreparedLog {
 
     /** @param primary the URL of the only member */
     static void write(LibertyNode node, URI primary, long entries, int messageBytes) throws IOException {
+        write(node, primary, entries, messageBytes, offset -> "");
+    }
+
+    /** @param streamAt the stream of each offset; empty for none */
+    static void write(LibertyNode node, URI primary, long entries, int messageBytes, LongFunction<String> streamAt)
+            throws IOException {
         String message = "x".repeat(messageBytes);
         try (Disk disk = new DirectoryDisk(node.data());
                 SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(128 * 1024 * 1024, 0))) {
@@ -35,7 +43,15 @@ final class PreparedLog {
             while (log.end() < entries) {
                 List<Entry> some = new ArrayList<>();
                 for (long offset = log.end(); some.size() < AT_ONCE && offset < entries; offset++) {
-                    some.add(new Entry(offset, 1, 1_700_000_000_000L, "", message));
+                    some.add(new Entry(
+                            offset,
+                            1,
+                            1_700_000_000_000L,
+                            0,
+                            "",
+                            streamAt.apply(offset),
+                            RecordFormat.UNKNOWN_PREVIOUS,
+                            message));
                 }
                 log.append(SampleRecords.records(some));
             }

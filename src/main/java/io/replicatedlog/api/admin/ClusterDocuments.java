@@ -33,6 +33,7 @@ public final class ClusterDocuments {
         "quorum",
         "waitingAppends",
         "storage",
+        "protect",
         "mayBeLost",
         "secondaries"
     })
@@ -59,6 +60,7 @@ public final class ClusterDocuments {
             QuorumDocument quorum,
             int waitingAppends,
             StorageDocument storage,
+            List<String> protect,
             String mayBeLost,
             List<SecondaryOfPrimary> secondaries) {}
 
@@ -96,7 +98,8 @@ public final class ClusterDocuments {
         "remainingSeconds",
         "lane",
         "failedCalls",
-        "lastError"
+        "lastError",
+        "otherRules"
     })
     public record SecondaryOfPrimary(
             URI url,
@@ -108,7 +111,8 @@ public final class ClusterDocuments {
             Long remainingSeconds,
             String lane,
             int failedCalls,
-            String lastError) {}
+            String lastError,
+            List<String> otherRules) {}
 
     /** The state of the cluster on a secondary. */
     @JsonbPropertyOrder({
@@ -133,7 +137,8 @@ public final class ClusterDocuments {
         "lag",
         "committed",
         "heldBack",
-        "storage"
+        "storage",
+        "protect"
     })
     public record SecondaryDocument(
             String role,
@@ -157,5 +162,6 @@ public final class ClusterDocuments {
             Long lag,
             long committed,
             int heldBack,
-            StorageDocument storage) {}
+            StorageDocument storage,
+            List<String> protect) {}
 }

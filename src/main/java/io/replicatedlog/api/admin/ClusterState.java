@@ -22,6 +22,7 @@ import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.reading.CommittedOffset;
+import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
@@ -44,6 +45,9 @@ class ClusterState {
 
     private static final String VERSION = ResourceBundle.getBundle("io.replicatedlog.api.admin.release", Locale.ROOT)
             .getString("version");
+
+    @Inject
+    private NodeRules rules;
 
     @Inject
     private NodeConfig config;
@@ -109,6 +113,7 @@ class ClusterState {
                 new QuorumDocument(Quorum.of(nodes, config.quorum()).required(), 1 + replication.followers()),
                 pending.size(),
                 storage(),
+                config.storage().erase().rules().protect(),
                 leadership.risk().orElse(null),
                 replication.status().stream().map(this::document).toList());
     }
@@ -159,7 +164,10 @@ class ClusterState {
                 boxed(status.remainingSeconds()),
                 status.progress().state().name(),
                 status.progress().failures(),
-                status.progress().lastError());
+                status.progress().lastError(),
+                Optional.of(rules.differences(status.member()))
+                        .filter(kinds -> !kinds.isEmpty())
+                        .orElse(null));
     }
 
     private static Long boxed(OptionalLong value) {
@@ -202,7 +210,8 @@ class ClusterState {
                 boxed(status.lag()),
                 status.committed(),
                 status.buffered(),
-                storage());
+                storage(),
+                config.storage().erase().rules().protect());
     }
 
     private StorageDocument storage() {

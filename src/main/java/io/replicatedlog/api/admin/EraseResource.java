@@ -3,11 +3,16 @@ package io.replicatedlog.api.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LimitedRoles;
+import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.erasure.ErasureRequests.Cause;
+import io.replicatedlog.erasure.ErasureRequests.Checked;
 import io.replicatedlog.erasure.ErasureRequests.Committed;
+import io.replicatedlog.erasure.ErasureRequests.Preview;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -46,7 +51,7 @@ import java.util.function.Supplier;
 /** {@code POST /api/v1/erase}: erases streams or one entry. Any node accepts the request and forwards it to the primary. */
 @Path("/v1/erase")
 @ApplicationScoped
-@RolesAllowed(Rights.ADMIN)
+@RolesAllowed({Rights.ERASER, Rights.ADMIN})
 public class EraseResource {
 
     private static final String PATH = "/api/v1/erase";
@@ -57,6 +62,7 @@ public class EraseResource {
     private static final String OFFSET = "offset";
     private static final String REASON = "reason";
     private static final String TRIMMED = "trimmed";
+    private static final String DRY_RUN = "dryRun";
 
     @Inject
     private ReplicatedLogNode node;
@@ -85,25 +91,45 @@ public class EraseResource {
     @JsonbPropertyOrder({OFFSET, "timestamp", "before", "keptFiles"})
     public record ErasureDocument(long offset, long timestamp, long before, List<String> keptFiles) {}
 
+    /** The answer of a dry run, as in {@link Preview}. */
+    @JsonbPropertyOrder({"messages", STREAMS, "copies", "complete"})
+    public record PreviewDocument(long messages, long streams, long copies, boolean complete) {}
+
     @POST
+    @LimitedRoles(Scope.ERASES_SOME)
     @Consumes(MediaType.APPLICATION_JSON)
     public CompletionStage<Response> erase(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
-        String writer = access.permit(http).caller().name();
+        Permit permit = access.permit(http);
         return bodies.read(body, bytes -> bytes)
                 .thenCompose(bytes -> {
-                    Supplier<CompletionStage<Committed>> erasure = decode(bytes, writer);
+                    Map<String, String> members = new HashMap<>();
+                    JsonBody.parse(bytes, (name, value, parser) -> members.put(name, member(name, value, parser)));
+                    Supplier<Checked> selection = selection(members, permit);
                     return shutdown.unlessStopped(toPrimary.send(
                             request,
                             "POST",
                             PATH,
                             bytes,
-                            () -> CompletableFuture.supplyAsync(erasure, threads)
-                                    .thenCompose(committed -> committed)
-                                    .thenApply(this::answer)));
+                            () -> CompletableFuture.supplyAsync(
+                                            () -> carryOut(selection.get(), members, permit), threads)
+                                    .thenCompose(answer -> answer)));
                 })
                 .exceptionally(ProblemMapper::answer);
+    }
+
+    private CompletionStage<Response> carryOut(Checked erasure, Map<String, String> members, Permit permit) {
+        if (Boolean.parseBoolean(members.get(DRY_RUN))) {
+            Preview preview = erasure.preview();
+            PreviewDocument document =
+                    new PreviewDocument(preview.messages(), preview.streams(), preview.copies(), preview.isComplete());
+            return CompletableFuture.completedStage(
+                    Response.ok(document, MediaType.APPLICATION_JSON_TYPE).build());
+        }
+        return erasure.append(new Cause(
+                        members.getOrDefault(REASON, ""), permit.caller().name()))
+                .thenApply(this::answer);
     }
 
     private Response answer(Committed done) {
@@ -115,10 +141,8 @@ public class EraseResource {
         return Response.ok(document, MediaType.APPLICATION_JSON_TYPE).build();
     }
 
-    /** @return appends the erasure */
-    private Supplier<CompletionStage<Committed>> decode(byte[] body, String writer) {
-        Map<String, String> members = new HashMap<>();
-        JsonBody.parse(body, (name, value, parser) -> members.put(name, member(name, value, parser)));
+    /** @return checks the erasure against the log, at the primary */
+    private Supplier<Checked> selection(Map<String, String> members, Permit permit) {
         if (members.containsKey(STREAMS) == members.containsKey(OFFSET)
                 || members.containsKey(OFFSET) && members.containsKey(UNTIL)) {
             throw new BadRequestProblem(
@@ -131,12 +155,16 @@ public class EraseResource {
                     ProblemType.BAD_REQUEST,
                     "\"trimmed\" cannot have \"until\": the log does not know the times of trimmed entries");
         }
-        Cause cause = new Cause(members.getOrDefault(REASON, ""), writer);
         if (members.containsKey(OFFSET)) {
             long offset = Query.number(OFFSET, members.get(OFFSET), 0, 0, Query.MAX_OFFSET);
-            return () -> mayBeTrimmed
-                    ? node.erasures().eraseTrimmedEntry(offset, cause)
-                    : node.erasures().eraseEntry(offset, cause);
+            // The refusal names no stream, because the token may have no right to know it.
+            return () -> node.erasures()
+                    .ofEntry(
+                            offset,
+                            mayBeTrimmed,
+                            stream -> permit.require(
+                                    permit.rights().erases(stream),
+                                    Rights.ERASER + " for the stream of offset " + offset));
         }
         String streams = members.get(STREAMS);
         if (!Erasure.isSelection(streams)) {
@@ -145,20 +173,20 @@ public class EraseResource {
                     "\"streams\" must be a name, or a prefix that is not empty with * behind it; a name has "
                             + StreamName.ALLOWED);
         }
+        permit.requireErase(streams);
         Optional<Instant> until = Optional.ofNullable(members.get(UNTIL)).map(EraseResource::pastTime);
-        return () -> mayBeTrimmed
-                ? node.erasures().eraseTrimmedStreams(streams, cause)
-                : node.erasures().eraseStreams(streams, until, cause);
+        return () -> node.erasures().ofStreams(streams, until, mayBeTrimmed);
     }
 
     private static String member(String name, Event value, JsonParser parser) {
-        if (!List.of(STREAMS, UNTIL, OFFSET, REASON, TRIMMED).contains(name)) {
+        if (!List.of(STREAMS, UNTIL, OFFSET, REASON, TRIMMED, DRY_RUN).contains(name)) {
             throw BadRequestProblem.unread(
-                    name, "the body has \"streams\" and \"until\", or \"offset\", and \"reason\" and \"trimmed\"");
+                    name,
+                    "the body has \"streams\" and \"until\", or \"offset\", and \"reason\", \"trimmed\" and \"dryRun\"");
         }
-        if (TRIMMED.equals(name)) {
+        if (TRIMMED.equals(name) || DRY_RUN.equals(name)) {
             if (value != Event.VALUE_TRUE && value != Event.VALUE_FALSE) {
-                throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"trimmed\" must be true or false");
+                throw new BadRequestProblem(ProblemType.BAD_REQUEST, '"' + name + "\" must be true or false");
             }
             return Boolean.toString(value == Event.VALUE_TRUE);
         }

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
  */
 @Path("/v1/trim")
 @ApplicationScoped
-@RolesAllowed(Rights.ADMIN)
+@RolesAllowed({Rights.TRIMMER, Rights.ADMIN})
 public class TrimResource {
 
     private static final String PATH = "/api/v1/trim";

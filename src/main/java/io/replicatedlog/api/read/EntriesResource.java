@@ -1,6 +1,7 @@
 package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
+import static io.replicatedlog.api.read.ReadParameters.ERASED;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 
@@ -76,7 +77,7 @@ public class EntriesResource {
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
     @LimitedRoles(Scope.READS_PREFIX)
     public void entries(
             @Context HttpServletRequest request,
@@ -85,12 +86,13 @@ public class EntriesResource {
             @Context HttpHeaders headers,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri);
-        answers.read(request, suspended, source(given.level(), prefix), ReadFormat.accepted(headers), given);
+        answers.read(
+                request, suspended, given.shown(source(given.level(), prefix)), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #entries}. */
     @HEAD
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
     @LimitedRoles(Scope.READS_PREFIX)
     public void end(
             @Context HttpServletRequest request,
@@ -101,14 +103,14 @@ public class EntriesResource {
         answers.read(
                 request,
                 suspended,
-                source(given.level(), prefix),
+                given.shown(source(given.level(), prefix)),
                 prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE,
                 given);
     }
 
     @GET
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @Reads(query = {"from", "level", SINCE, AS})
+    @Reads(query = {"from", "level", SINCE, AS, ERASED})
     @LimitedRoles(Scope.READS_PREFIX)
     public void events(
             @Context HttpServletRequest request,
@@ -120,7 +122,7 @@ public class EntriesResource {
             throws IOException {
         ReadParameters given = ReadParameters.of(uri);
         given.refuseLinearizable();
-        EntrySource log = source(given.level(), prefix);
+        EntrySource log = given.shown(source(given.level(), prefix));
         streams.open(request, log, given.firstEvent(log, lastEventId, reconnected), given);
     }
 

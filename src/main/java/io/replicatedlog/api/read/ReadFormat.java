@@ -36,6 +36,9 @@ enum ReadFormat {
     /** The header that says that a stream has lost its first entries. */
     private static final String TRIMMED = "Log-Trimmed";
 
+    /** The header that says that erased entries are left out. */
+    private static final String ERASED = "Log-Erased";
+
     /** One entry a line if the client prefers that; otherwise a page. */
     static ReadFormat accepted(HttpHeaders headers) {
         return headers.getAcceptableMediaTypes().stream()
@@ -60,6 +63,9 @@ enum ReadFormat {
         }
         if (excerpt.isTrimmed()) {
             response.header(TRIMMED, true);
+        }
+        if (excerpt.lacksErased()) {
+            response.header(ERASED, true);
         }
         return this == MESSAGES || this == MESSAGES_AND_NEXT ? response.build() : ending(response, excerpt.end());
     }
@@ -87,7 +93,7 @@ enum ReadFormat {
                 text.write(",\"end\":" + (source.hasGaps() ? source.end() : excerpt.end()));
             }
             text.write(",\"committed\":" + excerpt.committed() + (excerpt.isTrimmed() ? ",\"trimmed\":true" : ""));
-            text.write(excerpt.first().lacksErased() ? ",\"erased\":true" : "");
+            text.write(excerpt.lacksErased() ? ",\"erased\":true" : "");
         }
         text.append('}').flush();
     }

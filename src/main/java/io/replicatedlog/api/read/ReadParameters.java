@@ -12,11 +12,13 @@ import jakarta.ws.rs.core.UriInfo;
 import java.util.function.UnaryOperator;
 
 /** The parameters of a read of any source, as the client sent them; {@code null} for one that is absent. */
-record ReadParameters(String from, String limit, String level, String waitMs, String since, String until, String as) {
+record ReadParameters(
+        String from, String limit, String level, String waitMs, String since, String until, String as, String erased) {
 
     static final String SINCE = "since";
     static final String UNTIL = "until";
     static final String AS = "as";
+    static final String ERASED = "erased";
 
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
@@ -32,12 +34,15 @@ record ReadParameters(String from, String limit, String level, String waitMs, St
                 query.apply("waitMs"),
                 query.apply(SINCE),
                 query.apply(UNTIL),
-                query.apply(AS));
+                query.apply(AS),
+                query.apply(ERASED));
     }
 
     /** The same parameters, starting at the end unless they say otherwise. */
     ReadParameters fromEnd() {
-        return from == null && since == null ? new ReadParameters("end", limit, level, waitMs, null, until, as) : this;
+        return from == null && since == null
+                ? new ReadParameters("end", limit, level, waitMs, null, until, as, erased)
+                : this;
     }
 
     /** Returns whether messages that are JSON are answered as JSON. */
@@ -46,6 +51,14 @@ record ReadParameters(String from, String limit, String level, String waitMs, St
             throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"as\" must be \"json\", or absent");
         }
         return as != null;
+    }
+
+    /** The source with its erased entries, if the client asks for them. */
+    EntrySource shown(EntrySource source) {
+        if (erased != null && !"show".equals(erased)) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"erased\" must be \"show\", or absent");
+        }
+        return erased == null ? source : source.withErased();
     }
 
     TimeRange times() {

@@ -1,6 +1,7 @@
 package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
+import static io.replicatedlog.api.read.ReadParameters.ERASED;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -100,7 +101,7 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
     @LimitedRoles(Scope.READS_NAME)
     public void read(
             @Context HttpServletRequest request,
@@ -108,13 +109,13 @@ public class StreamsResource {
             @Context UriInfo uri,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri);
-        answers.read(request, suspended, stream(name, given.level()), ReadFormat.accepted(headers), given);
+        answers.read(request, suspended, given.shown(stream(name, given.level())), ReadFormat.accepted(headers), given);
     }
 
     /** The headers of {@link #read}. */
     @HEAD
     @Path("/{name}")
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
     @LimitedRoles(Scope.READS_NAME)
     public void end(
             @Context HttpServletRequest request,
@@ -122,13 +123,13 @@ public class StreamsResource {
             @Context UriInfo uri,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri).fromEnd();
-        answers.read(request, suspended, stream(name, given.level()), ReadFormat.PAGE, given);
+        answers.read(request, suspended, given.shown(stream(name, given.level())), ReadFormat.PAGE, given);
     }
 
     @GET
     @Path("/{name}")
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @Reads(query = {"from", "level", SINCE, AS})
+    @Reads(query = {"from", "level", SINCE, AS, ERASED})
     @LimitedRoles(Scope.READS_NAME)
     public void follow(
             @Context HttpServletRequest request,
@@ -139,7 +140,7 @@ public class StreamsResource {
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
         ReadParameters given = ReadParameters.of(uri);
-        EntrySource stream = stream(name, given.level());
+        EntrySource stream = given.shown(stream(name, given.level()));
         given.refuseLinearizable();
         events.open(request, stream, given.firstEvent(stream, lastEventId, reconnected), given);
     }

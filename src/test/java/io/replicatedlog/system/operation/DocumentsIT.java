@@ -57,7 +57,7 @@ class DocumentsIT {
     @CsvSource({
         "api, 11",
         "archive, 2",
-        "audit, 4",
+        "audit, 5",
         "collect-events, 3",
         "concepts, 1",
         "consume, 3",
@@ -66,7 +66,7 @@ class DocumentsIT {
         "guarantees, 1",
         "monitoring, 1",
         "operations, 2",
-        "personal-data, 2",
+        "personal-data, 3",
         "positions, 1",
         "upgrade, 1"
     })

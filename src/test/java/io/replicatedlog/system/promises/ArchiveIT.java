@@ -12,9 +12,11 @@ import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -98,6 +100,31 @@ class ArchiveIT {
         }
     }
 
+    /** The commands are those of the manual. */
+    @Test
+    void shouldLeaveNoVersionOfAReplacedArchiveInTheBucket() throws IOException {
+        append("customer-1", "lives at 1 Main Street");
+        run(BACKUP, "backup archive/");
+        try (Bucket bucket = new Bucket(folder)) {
+            bucket.create("logs");
+            rclone(bucket, "backend versioning s3:logs Enabled".split(" "));
+            rclone(bucket, "copy", "archive", "s3:logs/archive-1");
+            rclone(bucket, "copy", "archive", "s3:logs/archive-10");
+            List<String> manual = Files.readAllLines(Path.of("docs/archive.md")).stream()
+                    .filter(line -> line.matches(" *rclone .* s3:logs/archive-1(/| +#.*)?") && !line.contains("copy"))
+                    .map(line -> line.replaceAll("^ *rclone | +#.*", ""))
+                    .toList();
+            assertThat(manual).hasSize(3);
+
+            rclone(bucket, manual.get(0).split(" "));
+            assertThat(rclone(bucket, manual.get(2).split(" "))).contains(".part");
+            rclone(bucket, manual.get(1).split(" "));
+
+            assertThat(rclone(bucket, manual.get(2).split(" "))).doesNotContain(".part");
+            assertThat(rclone(bucket, "ls", "s3:logs/archive-10")).contains(".part");
+        }
+    }
+
     @Test
     void shouldFollowTheLogAndContinueBehindATrimOnlyWithConsent() {
         append("events", "first");
@@ -166,11 +193,14 @@ class ArchiveIT {
                 .longValue());
     }
 
-    private void rclone(Bucket bucket, String... arguments) {
+    private String rclone(Bucket bucket, String... arguments) {
         String[] command = new String[arguments.length + 1];
         command[0] = "rclone";
         System.arraycopy(arguments, 0, command, 1, arguments.length);
-        new Program(command).with("RCLONE_CONFIG", bucket.settings()).in(folder).output();
+        return new Program(command)
+                .with("RCLONE_CONFIG", bucket.settings())
+                .in(folder)
+                .output();
     }
 
     private String run(String role, String line) {

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Follower;
+import io.replicatedlog.client.Position;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -35,6 +39,53 @@ class EraseIT {
         secondary = cluster.secondary(1).client();
     }
 
+    /** The erased entry lies behind the first page of the answer. */
+    @Test
+    void shouldSayInAHeaderThatLinesLackErasedEntries() {
+        String stream = "/api/v1/streams/long-1";
+        for (int i = 0; i < 2; i++) {
+            secondary.post(stream, LogClient.bulk("m", 6_000, "all"));
+        }
+        List<String> paths = List.of(stream + "?level=linearizable", "/api/v1/entries?prefix=long-&level=linearizable");
+        assertThat(paths).noneMatch(path -> lines(path).headers().containsKey("log-erased"));
+        long last = secondary.append("long-1", "a secret", 3, 10_000).offset();
+        secondary.post("/api/v1/erase", "{\"offset\":" + last + "}");
+
+        for (String path : paths) {
+            assertThat(lines(path).headers()).as(path).containsKey("log-erased");
+            assertThat(lines(path).body()).hasLineCount(12_000);
+            Answer shown = lines(path + "&erased=show");
+            assertThat(shown.headers()).doesNotContainKey("log-erased");
+            assertThat(shown.body())
+                    .hasLineCount(12_001)
+                    .endsWith("\"message\":\"\",\"stream\":\"long-1\",\"erased\":true}\n");
+        }
+    }
+
+    private static Answer lines(String path) {
+        return secondary.send(
+                secondary.request(path).header("Accept", "application/x-ndjson").build());
+    }
+
+    @Test
+    void shouldLetNoFollowerAndNoExampleTakeAPartlyErasedStreamForWhole() {
+        secondary.append("account-9", "{\"cents\":100}", 3, 10_000);
+        long withdrawal =
+                secondary.append("account-9", "{\"cents\":-100}", 3, 10_000).offset();
+        secondary.post("/api/v1/erase", "{\"offset\":" + withdrawal + "}");
+        cluster.awaitAllCaughtUp();
+
+        try (var log = io.replicatedlog.client.LogClient.of(cluster.primary().url());
+                Follower ofErased = log.feed("account-9").follow(Bookmark.START, event -> {});
+                Follower ofStream = log.stream("account-9").follow(Position.START, event -> {})) {
+            await().until(() -> ofErased.erased() && ofStream.erased());
+        }
+        assertThat(new Program("python3", "-B", "examples/python/withdraw.py", "account-9", "100")
+                        .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
+                        .output(1))
+                .contains("account-9 has erased entries");
+    }
+
     @Test
     void shouldShowNoErasedMessageInAnyRead() {
         long first = secondary.append("customer-1", "a secret", 3, 10_000).offset();
@@ -49,7 +100,7 @@ class EraseIT {
             assertThat(page.getJsonArray("entries")).singleElement().asString().contains("afterwards");
             assertThat(page.getBoolean("erased")).isTrue();
         }
-        for (String path : List.of("/entries", "/entries/" + first, "/entries?as=json")) {
+        for (String path : List.of("/entries?from=" + first, "/entries/" + first, "/entries?as=json&from=" + first)) {
             assertThat(secondary.get("/api/v1" + path).body())
                     .contains("\"message\":\"\",\"stream\":\"customer-1\",\"erased\":true")
                     .doesNotContain("secret");

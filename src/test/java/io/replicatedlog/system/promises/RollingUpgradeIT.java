@@ -62,7 +62,8 @@ class RollingUpgradeIT {
     void shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release release) throws IOException {
         Map<String, String> released = LastRelease.build(release);
         String cluster = "upgrade-" + release;
-        try (LibertyNode updated = LibertyCluster.node(cluster, "updated", Map.of("APP_MODE", "SECONDARY"));
+        try (LibertyNode updated = LibertyCluster.node(
+                        cluster, "updated", Map.of("APP_MODE", "SECONDARY", "REPLICATEDLOG_PROTECT", "audit-*"));
                 LibertyNode old = LibertyCluster.coldNode(
                         cluster,
                         "old",
@@ -77,6 +78,8 @@ class RollingUpgradeIT {
             assertBecomesPrimary(old, updated);
             assertServeStreams(release.hasStreams() ? both : List.of());
             assertBecomesPrimary(updated, old);
+            await("the release counts as a node without protection")
+                    .until(() -> updated.client().cluster().toString().contains("\"otherRules\":[\"protect\"]"));
             assertServeStreams(release.hasStreams() ? both : List.of(updated));
             assertBecomesPrimary(old, updated);
             assertSameMonitoring(updated, old);

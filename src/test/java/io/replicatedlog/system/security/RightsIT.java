@@ -43,16 +43,19 @@ class RightsIT {
     private static final String LINES = "application/x-ndjson";
 
     /** Each kind of role, by its letter in {@link #ROUTES}. */
-    private static final Map<Character, String> ROLES = Map.of(
-            'A', "log-admin",
-            'R', "log-reader",
-            'W', "log-writer",
-            'B', "log-backup",
-            'r', "log-reader:order-*",
-            'w', "log-writer:order-*",
-            'c', "log-consumer:billing",
-            '*', "log-writer:*",
-            '?', "log-writer:order*-");
+    private static final Map<Character, String> ROLES = Map.ofEntries(
+            Map.entry('A', "log-admin"),
+            Map.entry('R', "log-reader"),
+            Map.entry('W', "log-writer"),
+            Map.entry('B', "log-backup"),
+            Map.entry('r', "log-reader:order-*"),
+            Map.entry('w', "log-writer:order-*"),
+            Map.entry('c', "log-consumer:billing"),
+            Map.entry('*', "log-writer:*"),
+            Map.entry('?', "log-writer:order*-"),
+            Map.entry('e', "log-eraser:order-*"),
+            Map.entry('E', "log-eraser"),
+            Map.entry('T', "log-trimmer"));
 
     /**
      * A request, its body, and the roles that may send it. The operator's commands have invalid bodies, so that they change
@@ -96,14 +99,20 @@ class RightsIT {
             GET /streams/consumer:billing       |                                                     | ARc
             HEAD /streams/salary-1              |                                                     | AR
             GET /backup                         |                                                     | AB
-            GET /ready                          |                                                     | ARWBrwc*?
-            GET /cluster                        |                                                     | ARWBrwc*
-            GET /cluster/primary                |                                                     | ARWBrwc*
+            GET /ready                          |                                                     | ARWBETrwce*?
+            GET /cluster                        |                                                     | ARWBETrwce*
+            GET /cluster/primary                |                                                     | ARWBETrwce*
             POST /cluster/primary               | {}                                                  | A
             POST /cluster/nodes                 | {}                                                  | A
             DELETE /cluster/nodes               |                                                     | A
-            POST /erase                         | {}                                                  | A
-            POST /trim                          | {}                                                  | A
+            POST /erase                         | {}                                                  | AEe
+            POST /erase                         | {'streams':'order-1','dryRun':true}                 | AEe
+            POST /erase                         | {'streams':'order-*','dryRun':true}                 | AEe
+            POST /erase                         | {'streams':'order*','dryRun':true}                  | AE
+            POST /erase                         | {'offset':0,'dryRun':true}                          | AEe
+            POST /erase                         | {'offset':1,'dryRun':true}                          | AE
+            POST /erase                         | {'offset':2,'dryRun':true}                          | AE
+            POST /trim                          | {}                                                  | AT
             """;
 
     private static SecuredCluster cluster;

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
@@ -49,18 +50,26 @@ public final class Archive {
     }
 
     /**
-     * The entries that a reader needs. It may receive others from the same parts, but none below {@code from}.
+     * The entries that a reader needs. It may receive others from the same parts, but only in {@code [from, end)}.
      *
      * @param untilMs exclusive
      */
-    public record Selection(long from, long sinceMs, long untilMs) {
+    public record Selection(long from, long end, long sinceMs, long untilMs) {
+
+        public Selection(long from, long sinceMs, long untilMs) {
+            this(from, Long.MAX_VALUE, sinceMs, untilMs);
+        }
 
         public static Selection from(long offset) {
-            return new Selection(offset, Long.MIN_VALUE, Long.MAX_VALUE);
+            return between(offset, Long.MAX_VALUE);
+        }
+
+        static Selection between(long from, long end) {
+            return new Selection(from, end, Long.MIN_VALUE, Long.MAX_VALUE);
         }
 
         private boolean includes(PartFile part) {
-            return part.end() > from && part.latestMs() >= sinceMs && part.earliestMs() < untilMs;
+            return part.end() > from && part.from() < end && part.latestMs() >= sinceMs && part.earliestMs() < untilMs;
         }
     }
 
@@ -157,7 +166,28 @@ public final class Archive {
         return last().end();
     }
 
-    private PartFile last() {
+    /** By their first offsets. */
+    List<PartFile> parts() {
+        return parts;
+    }
+
+    /** The gaps that files of the archive record. */
+    List<Gap> accepted() {
+        return accepted;
+    }
+
+    /** The path that the operator has named. */
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
+    /** A line for the operator. */
+    String holds() {
+        return path + " holds " + new Gap(log, start(), end()).entries() + " of log " + log;
+    }
+
+    PartFile last() {
         return parts.stream().max(Comparator.comparingLong(PartFile::end)).orElseThrow();
     }
 
@@ -174,10 +204,12 @@ public final class Archive {
         return gaps;
     }
 
+    /** The marker of a beginning excuses no hole: another writer of the same archive may have begun later. */
     private boolean isAccepted(Gap gap) {
         long next = gap.from();
         for (Gap known : accepted) {
-            next = known.from() <= next ? Math.max(next, known.end()) : next;
+            boolean applies = known.from() > 0 || gap.from() == 0 && known.end() <= gap.end();
+            next = applies && known.from() <= next ? Math.max(next, known.end()) : next;
         }
         return next >= gap.end();
     }
@@ -188,14 +220,25 @@ public final class Archive {
      * @throws ArchiveException if a part is missing
      */
     public void requireParts(long from, Consumer<String> notes) throws ArchiveException {
-        for (Gap gap : gaps()) {
-            if (gap.end() > from && !isAccepted(gap)) {
+        requireParts(from, end(), notes);
+    }
+
+    void requireParts(long from, long end, Consumer<String> notes) throws ArchiveException {
+        for (Gap gap : gaps(from, end)) {
+            if (!isAccepted(gap)) {
                 throw new ArchiveException(missing(gap));
             }
-            if (gap.end() > from && gap.from() > 0) {
+            if (gap.from() > 0) {
                 notes.accept(path + " has an accepted gap: it lacks " + gap.entries());
             }
         }
+    }
+
+    /** The gaps that reach into {@code [from, end)}. */
+    List<Gap> gaps(long from, long end) {
+        return gaps().stream()
+                .filter(gap -> gap.end() > from && gap.from() < end)
+                .toList();
     }
 
     private String missing(Gap gap) {
@@ -217,9 +260,19 @@ public final class Archive {
 
     /** The erasures that may select entries from an offset on. */
     public Erasures erasures(long from) throws IOException {
+        return erasures(from, end());
+    }
+
+    /** As {@link #erasures(long)}, without the erasures at or after {@code end}. */
+    Erasures erasures(long from, long end) throws IOException {
         Erasures all = new Erasures();
         for (PartFile part : parts) {
-            if (part.erasures() > 0 && part.end() > from) {
+            if (part.erasures() == 0 || part.end() <= from || part.from() >= end) {
+                continue;
+            }
+            if (part.end() > end) {
+                readErasures(part, from, end, entry -> Erasure.of(entry).ifPresent(all::add));
+            } else {
                 Optional<List<Erasure>> listed = ofFile.isPresent() ? ofFile : Summary.listed(part.file());
                 (listed.isPresent()
                                 ? listed.get()
@@ -228,6 +281,44 @@ public final class Archive {
             }
         }
         return all;
+    }
+
+    /** Passes on the entries from an offset on that are erasures, in order. */
+    void readErasures(long from, Consumer<Entry> receiver) throws IOException {
+        long next = from;
+        for (PartFile part : parts) {
+            if (part.erasures() > 0 && part.end() > next) {
+                readErasures(part, next, part.end(), receiver);
+                next = part.end();
+            }
+        }
+    }
+
+    private void readErasures(PartFile part, long from, long end, Consumer<Entry> receiver) throws IOException {
+        read(part, from, end, (previousEpoch, records) -> {
+            for (long offset = records.first(); offset < records.end(); offset++) {
+                if (records.kindAt(offset) == Entry.Kind.ERASURE) {
+                    receiver.accept(records.entryAt(offset));
+                }
+            }
+        });
+    }
+
+    /** The first entry from an offset and a time on, without its message. Reads no part behind that entry. */
+    Optional<Entry> first(Selection selection) throws IOException {
+        List<Entry> found = new ArrayList<>();
+        for (PartFile part : parts) {
+            if (found.isEmpty() && selection.includes(part)) {
+                read(part, selection.from(), selection.end(), (previousEpoch, records) -> {
+                    for (long offset = records.first(); offset < records.end() && found.isEmpty(); offset++) {
+                        if (records.timestampAt(offset) >= selection.sinceMs()) {
+                            found.add(records.headerAt(offset));
+                        }
+                    }
+                });
+            }
+        }
+        return found.stream().findFirst();
     }
 
     /**
@@ -239,7 +330,7 @@ public final class Archive {
         long next = selection.from();
         for (PartFile part : parts) {
             if (selection.includes(part) && part.end() > next) {
-                read(part, next, reader);
+                read(part, next, selection.end(), reader);
                 next = part.end();
             }
         }
@@ -269,23 +360,23 @@ public final class Archive {
 
     /** Checks the last part. @return what a further part continues */
     Content tail() throws IOException {
-        return read(last(), end(), (previousEpoch, records) -> {});
+        return read(last(), end(), end(), (previousEpoch, records) -> {});
     }
 
     private Summary summarize(PartFile part, BackupFile.Reader progress) throws IOException {
         Summary summary = new Summary();
-        read(part, 0, (previousEpoch, records) -> {
+        read(part, 0, part.end(), (previousEpoch, records) -> {
             summary.add(records);
             progress.read(records);
         });
         return summary;
     }
 
-    private Content read(PartFile part, long from, Reader reader) throws IOException {
+    private Content read(PartFile part, long from, long end, Reader reader) throws IOException {
         try {
             long[] epoch = {header(part).previousEpoch()};
             Content content = BackupFile.finished(part.file(), records -> {
-                Records wanted = within(records, from, part.end());
+                Records wanted = within(records, from, Math.min(end, part.end()));
                 if (!wanted.isEmpty()) {
                     reader.read(
                             wanted.first() == records.first() ? epoch[0] : records.epochAt(wanted.first() - 1), wanted);

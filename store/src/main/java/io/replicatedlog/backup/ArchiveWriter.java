@@ -13,6 +13,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -92,6 +94,27 @@ final class ArchiveWriter implements Closeable {
     void accept(Gap gap) throws IOException {
         finish();
         publish(new byte[0], directory.resolve(gap.fileName()));
+    }
+
+    /** Deletes the first parts. Each new beginning is recorded before the part that precedes it goes. */
+    void deleteFirst(Archive archive, int count) throws IOException {
+        List<Gap> markers = new ArrayList<>(archive.accepted());
+        long start = 0;
+        for (int i = 0; i < count; i++) {
+            start = archive.parts().get(i + 1).from();
+            if (start > 0) {
+                markers.add(new Gap(archive.log(), 0, start));
+                accept(markers.get(markers.size() - 1));
+            }
+            Path part = archive.parts().get(i).file();
+            Files.deleteIfExists(Summary.listOf(part));
+            Files.deleteIfExists(part);
+        }
+        for (Gap marker : markers) {
+            if (marker.end() < start) {
+                Files.deleteIfExists(directory.resolve(marker.fileName()));
+            }
+        }
     }
 
     /**

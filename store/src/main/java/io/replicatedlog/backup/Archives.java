@@ -1,14 +1,12 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
-import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /** The operator's tasks with an {@link Archive}. Their reports go where those of {@link Backups} go. */
@@ -37,7 +35,7 @@ public record Archives(Backups reports) {
         if (content.end() > archive.get().end()) {
             reports.notes().accept("The log has no entry after the gap yet; the next backup needs --accept-gap too");
         }
-        return holds(directory, archive.get());
+        return archive.get().holds();
     }
 
     /** Checks every byte, and names each fault. */
@@ -50,78 +48,82 @@ public record Archives(Backups reports) {
             throw new ArchiveException(faults.get(faults.size() - 1));
         }
         archive.requireParts(0, reports.notes());
-        reports.results().accept(holds(directory, archive));
+        reports.results().accept(archive.holds());
     }
 
     /**
      * @param backup an archive, or a backup file
-     * @param first empty for the start of the backup
      * @param retentionMs the setting of the node; {@code null} for none
      */
-    public void restore(Path backup, OptionalLong first, Path directory, String retentionMs) throws IOException {
+    public void restore(Path backup, Range range, Path directory, String retentionMs) throws IOException {
         reports.reached().accept("no entry was restored");
         Archive archive = Archive.open(backup);
-        long from = within(archive, backup, first);
-        archive.requireParts(first.orElse(0), note -> {});
-        Optional<Gap> lastGap =
-                archive.gaps().stream().filter(gap -> gap.end() > from).reduce((earlier, later) -> later);
+        ArchiveSection section = new ArchiveSection(archive, range, reports.notes());
+        archive.requireParts(range.from().orElse(0), section.end, note -> {});
+        Optional<Gap> lastGap = archive.gaps(section.from, section.end).stream().reduce((earlier, later) -> later);
         if (lastGap.isPresent()) {
             throw new ArchiveException(backup + " lacks " + lastGap.get().entries()
                     + ", and a log has no gaps; restore the entries behind it with --from "
                     + lastGap.get().end());
         }
-        Content restored = Restore.run(archive, from, directory, reports.restoring(directory));
+        section.reportLaterErasures();
+        Content restored = Restore.run(
+                archive,
+                section.from,
+                section.end,
+                directory,
+                reports.restoring(directory).andThen(section::countBlank));
+        section.reportBlank();
         RetentionWarning.of(restored, retentionMs, System.currentTimeMillis()).ifPresent(reports.notes());
         reports.restored(directory, restored);
     }
 
-    /**
-     * Adds the entries of a backup to an archive, without the messages that the backup's erasures select.
-     *
-     * @param backup an archive, or a backup file
-     * @param first empty for the start of the backup
-     * @param acceptsGaps whether the backup may start behind the end of the archive
-     */
-    public void copy(Path backup, OptionalLong first, Path directory, boolean acceptsGaps) throws IOException {
+    public void copy(ArchiveCopy copy) throws IOException {
         reports.reached().accept("the archive is valid, and the next copy continues it");
-        Archive source = Archive.open(backup);
-        long start = within(source, backup, first);
-        try (ArchiveWriter writer = new ArchiveWriter(directory, ArchiveWriter.PART_BYTES)) {
-            Optional<Archive> found = writer.found();
-            if (found.filter(known -> !known.log().equals(source.log())).isPresent()) {
-                throw new ArchiveException(backup + " is of log " + source.log() + ", but " + directory + " is of log "
-                        + found.get().log());
-            }
-            if (found.isPresent() && start > writer.end() && !acceptsGaps) {
-                throw new ArchiveException("Neither " + directory + " nor " + backup + " has "
-                        + new Gap(source.log(), writer.end(), start).entries()
-                        + "; to continue with that gap, use --accept-gap");
-            }
-            if (found.filter(known -> start < known.start()).isPresent()) {
-                throw new ArchiveException(
-                        directory + " starts at offset " + found.get().start() + ", and grows only at its end; copy "
-                                + backup + " into a new archive first, and then " + directory);
-            }
-            long from = Math.max(start, writer.end());
-            source.requireParts(found.isEmpty() ? first.orElse(0) : from, reports.notes());
-            if (found.isEmpty() && first.isEmpty() && start > 0 && Files.isDirectory(backup)) {
-                reports.notes()
-                        .accept(backup + " starts at offset " + start + ", so " + directory
-                                + " lacks the older entries. Keep any other copy that has them");
-            }
-            Erasures erasures = source.erasures(from);
-            Consumer<Records> progress = reports.progress("Copying");
-            source.read(Archive.Selection.from(from), (previousEpoch, records) -> {
-                if (records.first() > writer.end()) {
-                    writer.accept(new Gap(source.log(), writer.end(), records.first()));
-                }
-                progress.accept(records);
-                writer.add(source.log(), previousEpoch, erasures.apply(records));
-            });
-            writer.finish();
-        }
+        copy.run(reports);
         reports.reached().accept("the copy is complete");
-        reports.results().accept(holds(directory, Archive.open(directory)));
+        reports.results().accept(Archive.open(copy.directory()).holds());
+    }
+
+    /** Decides about a deletion. */
+    @FunctionalInterface
+    public interface Consent {
+        boolean isGiven(String question) throws IOException;
+    }
+
+    /**
+     * Deletes the oldest parts, but never the newest one. The archive is valid after each step.
+     *
+     * @param keptMs parts with an entry of this time or a later one stay
+     */
+    public void prune(Path directory, long keptMs, boolean isDryRun, Consent consent) throws IOException {
+        reports.reached().accept("the archive is valid, and the next prune continues");
+        if (!Files.isDirectory(directory)) {
+            throw new ArchiveException(directory + " is not the directory of an archive");
+        }
+        Archive archive = Archive.open(directory);
+        archive.requireParts(0, note -> {}); // the new beginning would hide that parts are missing
+        List<PartFile> old = archive.parts().stream()
+                .takeWhile(part -> part.latestMs() < keptMs && !part.equals(archive.last()))
+                .toList();
+        String what = old.size() + (old.size() == 1 ? " part" : " parts") + " of " + directory + ", with "
+                + new Gap(
+                                archive.log(),
+                                archive.start(),
+                                archive.parts().get(old.size()).from())
+                        .entries();
+        if (old.isEmpty() || isDryRun) {
+            reports.results()
+                    .accept(old.isEmpty() ? "No part is that old; " + archive.holds() : "Would delete " + what);
+            return;
+        }
+        if (!consent.isGiven("Delete " + what + "? This cannot be undone.")) {
+            throw new IOException("Not confirmed; nothing was deleted");
+        }
+        try (ArchiveWriter writer = new ArchiveWriter(directory, ArchiveWriter.PART_BYTES)) {
+            writer.deleteFirst(archive, old.size());
+        }
+        reports.results().accept("Deleted " + what);
     }
 
     /**
@@ -154,18 +156,5 @@ public record Archives(Backups reports) {
             }
         });
         return before[0];
-    }
-
-    private static long within(Archive archive, Path backup, OptionalLong first) throws IOException {
-        long from = first.orElse(archive.start());
-        if (from < archive.start() || from >= archive.end()) {
-            throw new IOException("No entry at offset " + from + ": " + holds(backup, archive));
-        }
-        return from;
-    }
-
-    private static String holds(Path directory, Archive archive) {
-        return directory + " holds " + new Gap(archive.log(), archive.start(), archive.end()).entries() + " of log "
-                + archive.log();
     }
 }

@@ -27,13 +27,6 @@ final class OwnerOnly {
         }
     }
 
-    /** Changes an existing file; ignores a directory. */
-    static void restrict(Path file) throws IOException {
-        if (hasPermissions(file) && Files.isRegularFile(file)) {
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(FILE));
-        }
-    }
-
     private static FileAttribute<?>[] attributes(Path path, String permissions) {
         return hasPermissions(path)
                 ? new FileAttribute<?>[] {

@@ -30,9 +30,6 @@ public final class Restore {
     /** The default limits of a node. A node accepts segments of any size. */
     private static final SegmentedLog.Limits LIMITS = new SegmentedLog.Limits(128 * 1024 * 1024, 0);
 
-    /** The file that {@link DirectoryDisk} creates by itself. */
-    private static final String LOCK = "lock";
-
     private static final long FORCE_BYTES = 64L * 1024 * 1024;
 
     private Restore() {}
@@ -91,11 +88,12 @@ public final class Restore {
         });
     }
 
-    /** Restores an archive, which must have no gap, from an offset on. Fails as for a file. */
-    static Content run(Archive archive, long from, Path directory, Consumer<Records> progress) throws IOException {
+    /** Restores the entries of an archive in {@code [from, end)}, which must have no gap. Fails as for a file. */
+    static Content run(Archive archive, long from, long end, Path directory, Consumer<Records> progress)
+            throws IOException {
         return run(directory, progress, filling -> {
             Content[] content = new Content[1];
-            archive.read(Archive.Selection.from(from), (previousEpoch, records) -> {
+            archive.read(Archive.Selection.between(from, end), (previousEpoch, records) -> {
                 if (content[0] == null) {
                     content[0] = Content.startingWith(new Part(archive.log(), from, previousEpoch, 1));
                 }
@@ -109,15 +107,10 @@ public final class Restore {
     private static Content run(Path directory, Consumer<Records> progress, Source source) throws IOException {
         OwnerOnly.createDirectory(directory);
         requireEmpty(directory); // before the lock, which is a new file
-        try (Disk disk = new OwnFiles(new DirectoryDisk(directory))) {
+        try (Disk disk = new OwnFiles(new DirectoryDisk(directory, OwnerOnly.file(directory)))) {
             requireEmpty(directory);
             try {
-                Content content = fill(disk, progress, source);
-                for (String name : disk.list()) {
-                    OwnerOnly.restrict(directory.resolve(name));
-                }
-                OwnerOnly.restrict(directory.resolve(LOCK));
-                return content;
+                return fill(disk, progress, source);
             } catch (ReplicatedLogException e) {
                 throw delete(disk, new IOException(e.getMessage(), e));
             } catch (IOException e) {

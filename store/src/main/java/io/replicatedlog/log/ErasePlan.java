@@ -11,6 +11,9 @@ import java.util.function.IntConsumer;
  */
 public record ErasePlan(Erasures erasures, long until, long incarnation, Places places, IntConsumer pace) {
 
+    private static final int PAGE_ENTRIES = 10_000;
+    private static final int PAGE_BYTES = 1024 * 1024;
+
     /** Spares the log the search in most of its files. */
     public interface Places {
 
@@ -26,15 +29,16 @@ public record ErasePlan(Erasures erasures, long until, long incarnation, Places 
         return new ErasePlan(new Erasures(), 0, log.incarnation(), (from, until) -> false, pace);
     }
 
-    /** Applies every erasure of a log whose entries are all committed. */
+    /** Applies every erasure of a restored log, also to the copies that consumers have made. */
     public static ErasePlan ofAll(Log log) {
         long[] all = log.erasures(0, log.end());
         long until = all.length == 0 ? 0 : all[all.length - 1] + 1;
-        return new ErasePlan(
-                new Erasures().addFrom(log, 0, until),
-                until,
-                log.incarnation(),
-                (from, end) -> from < until,
-                bytes -> {});
+        Erasures erasures = new Erasures().addFrom(log, 0, until);
+        for (long next = log.start(); next < until; ) {
+            Records page = log.read(next, (int) Math.min(PAGE_ENTRIES, until - next), PAGE_BYTES);
+            erasures.addCopies(page);
+            next = page.end();
+        }
+        return new ErasePlan(erasures, until, log.incarnation(), (from, end) -> from < until, bytes -> {});
     }
 }

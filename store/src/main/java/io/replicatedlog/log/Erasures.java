@@ -66,6 +66,28 @@ public final class Erasures {
         return erasure != null && erasure.selects(offset, stream);
     }
 
+    public boolean isEmpty() {
+        return before == 0;
+    }
+
+    /** Adds an erasure for each {@link FailedCopy} of a selected entry. Takes records in the order of the log. */
+    public Erasures addCopies(Records records) {
+        for (long offset = records.first(); offset < records.end() && !isEmpty(); offset++) {
+            String stream = records.streamAt(offset);
+            if (stream != null && stream.startsWith(StreamName.FAILED)) {
+                FailedCopy.of(records.entryAt(offset))
+                        .filter(copy -> select(copy.original(), copy.stream()))
+                        .ifPresent(copy -> add(Erasure.ofEntry(copy.offset())));
+            }
+        }
+        return this;
+    }
+
+    /** As {@link #apply}, for the records of a backup. It may have copies that the log had trimmed before their erasure. */
+    public Records applyWithCopies(Records records) {
+        return addCopies(records).apply(records);
+    }
+
     /** The records with the selected messages erased; the same object if none of them changes. */
     public Records apply(Records records) {
         Records.Edit edit = null;

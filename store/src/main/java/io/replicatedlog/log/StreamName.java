@@ -9,8 +9,11 @@ public final class StreamName {
     /** What a name may be, to complete a sentence. */
     public static final String ALLOWED = "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..";
 
+    /** The start of the name of the stream in which a consumer sets entries aside. */
+    public static final String FAILED = "failed:";
+
     /** The starts of the names of a consumer's streams. */
-    public static final List<String> OF_CONSUMERS = List.of("consumer:", "failed:");
+    public static final List<String> OF_CONSUMERS = List.of("consumer:", FAILED);
 
     private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
 
@@ -38,5 +41,21 @@ public final class StreamName {
     /** Returns whether a role can have this text: a name, or a prefix with {@code *} at its end. */
     public static boolean isPattern(String text) {
         return text.endsWith("*") ? isPrefix(text.substring(0, text.length() - 1)) : isValid(text);
+    }
+
+    /**
+     * Returns whether a {@linkplain #isPattern pattern} covers all streams of another one, or a stream.
+     *
+     * @param inner empty for an entry without a stream, which no pattern covers
+     */
+    public static boolean includes(String outer, String inner) {
+        return outer.endsWith("*")
+                ? !inner.isEmpty() && isCovered(inner, outer.substring(0, outer.length() - 1))
+                : outer.equals(inner);
+    }
+
+    /** Returns whether some stream is covered by both patterns. */
+    public static boolean overlap(String one, String other) {
+        return includes(one, other) || includes(other, one);
     }
 }

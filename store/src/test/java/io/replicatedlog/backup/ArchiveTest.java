@@ -8,13 +8,17 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.RecordFormat;
+import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -29,7 +33,7 @@ class ArchiveTest {
     private static final UUID LOG = new UUID(1, 2);
     private static final long DAY_MS = 86_400_000;
     private static final long PART_BYTES = 400;
-    private static final OptionalLong ALL = OptionalLong.empty();
+    private static final Range ALL = Range.ALL;
 
     private final List<String> lines = new ArrayList<>();
     private final Archives tasks =
@@ -112,7 +116,7 @@ class ArchiveTest {
                 .contains("from offset 0 to before " + parts.get(0).end());
         assertThatThrownBy(() -> tasks.restore(archive, ALL, folder.resolve("data"), null))
                 .hasMessageContaining("lacks a part");
-        tasks.restore(archive, OptionalLong.of(parts.get(3).from() + 1), folder.resolve("data"), null);
+        tasks.restore(archive, Range.from(parts.get(3).from() + 1), folder.resolve("data"), null);
         assertThat(lines.get(1))
                 .contains("now has the entries from offset " + (parts.get(3).from() + 1) + " to before 30");
     }
@@ -178,7 +182,7 @@ class ArchiveTest {
 
     @Test
     void shouldCopyWithoutTheErasedBytesAndRestoreWithoutThem() throws IOException {
-        tasks.copy(archive, ALL, folder.resolve("copy"), false);
+        tasks.copy(new ArchiveCopy(archive, ALL, folder.resolve("copy")));
         tasks.check(folder.resolve("copy"));
         tasks.restore(archive, ALL, folder.resolve("data"), null);
 
@@ -191,10 +195,10 @@ class ArchiveTest {
 
     @Test
     void shouldWarnOfACopyThatLacksTheOldestEntries() throws IOException {
-        tasks.copy(archive, OptionalLong.of(parts.get(1).from()), folder.resolve("short"), false);
+        tasks.copy(new ArchiveCopy(archive, Range.from(parts.get(1).from()), folder.resolve("short")));
         assertThat(lines).noneMatch(line -> line.contains("lacks the older entries"));
 
-        tasks.copy(folder.resolve("short"), ALL, folder.resolve("copy"), false);
+        tasks.copy(new ArchiveCopy(folder.resolve("short"), ALL, folder.resolve("copy")));
 
         assertThat(lines).anyMatch(line -> line.contains("lacks the older entries"));
     }
@@ -203,10 +207,10 @@ class ArchiveTest {
     void shouldJoinBackupsOverAGapOnlyWithConsentAndNeverHideIt() throws IOException {
         Path later = folder.resolve("later");
         SampleArchive.add(later, LOG, entries(36, 39), PART_BYTES);
-        assertThatThrownBy(() -> tasks.copy(later, OptionalLong.of(36), archive, false))
+        assertThatThrownBy(() -> tasks.copy(new ArchiveCopy(later, Range.from(36), archive)))
                 .hasMessageContaining("--accept-gap");
 
-        tasks.copy(later, OptionalLong.of(36), archive, true);
+        tasks.copy(new ArchiveCopy(later, Range.from(36), archive, true, false, Optional.empty()));
         tasks.check(archive);
 
         assertThat(lines)
@@ -232,6 +236,156 @@ class ArchiveTest {
         Files.writeString(parts.get(1).file(), "damaged");
         assertThatThrownBy(() -> tasks.archivedBefore(archive, LOG.toString(), 0, 99 * DAY_MS))
                 .isInstanceOf(ArchiveException.class);
+    }
+
+    @Test
+    void shouldNotExcuseAHoleByTheBeginningOfAnotherWriter() throws IOException {
+        Files.createFile(archive.resolve(new Gap(LOG, 0, parts.get(3).from()).fileName()));
+        tasks.check(archive);
+
+        for (int lost : List.of(1, 0)) {
+            Files.delete(parts.get(lost).file());
+            assertThatThrownBy(() -> tasks.check(archive)).hasMessageContaining("lacks a part");
+        }
+    }
+
+    @Test
+    void shouldNotCallACopyCleanWhoseOlderPartsHaveErasedMessages() throws IOException {
+        Path clean = folder.resolve("clean");
+        tasks.copy(new ArchiveCopy(archive, until(24), clean));
+        List<Path> before = files(clean);
+
+        assertThatThrownBy(() -> tasks.copy(new ArchiveCopy(archive, ALL, clean)))
+                .hasMessageContaining("into a new directory");
+        assertThatThrownBy(() -> tasks.copy(new ArchiveCopy(archive, ALL, archive.resolve("."))))
+                .hasMessageContaining("into itself");
+        assertThat(files(clean)).isEqualTo(before);
+
+        tasks.copy(new ArchiveCopy(archive, ALL, clean, false, true, Optional.empty()));
+        assertThat(Archive.open(clean).end()).isEqualTo(30);
+    }
+
+    @Test
+    void shouldRestoreTheLogAsItWasAndNameTheLaterErasures() throws IOException {
+        tasks.restore(archive, until(26), folder.resolve("data"), null);
+
+        assertThat(lines)
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("inside an atomic append", "from offset 24 on"),
+                        line -> assertThat(line)
+                                .isEqualTo(
+                                        "Left out: erasure 27 at 1970-01-28T00:00:00Z by shop: {\"streams\":\"s1\",\"before\":27}"),
+                        line -> assertThat(line).contains("from offset 0 to before 24"));
+        assertThat(text(folder.resolve("data"))).contains("secret of s1");
+    }
+
+    @Test
+    void shouldRestoreUntilATimeDespiteALaterFault() throws IOException {
+        Files.writeString(parts.get(parts.size() - 1).file(), "damaged");
+
+        tasks.restore(
+                archive,
+                new Range(OptionalLong.of(3), OptionalLong.empty(), OptionalLong.of(6 * DAY_MS)),
+                folder.resolve("data"),
+                null);
+
+        assertThat(lines)
+                .satisfiesExactly(
+                        line -> assertThat(line).startsWith("Erasures may be missing"),
+                        line -> assertThat(line).contains("from offset 3 to before 6"));
+        for (long wrong : List.of(0L, 2L, 31L)) {
+            assertThatThrownBy(() -> tasks.restore(archive, until(wrong), folder.resolve("none"), null))
+                    .hasMessageContaining("--until");
+        }
+        assertThat(folder.resolve("none")).doesNotExist();
+    }
+
+    @Test
+    void shouldKeepRestoredFilesPrivateFromTheirCreationOn() throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        List<String> seen = new ArrayList<>();
+
+        Restore.run(Archive.open(archive), 0, 30, data, records -> {
+            for (File file : data.toFile().listFiles()) {
+                try {
+                    seen.add(PosixFilePermissions.toString(Files.getPosixFilePermissions(file.toPath())));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        });
+
+        assertThat(seen).hasSizeGreaterThan(2).containsOnly("rw-------");
+    }
+
+    @Test
+    void shouldTakeErasuresOnlyFromASuccessorAndNoOffsetBehindTheRestore() throws IOException {
+        Path successor = folder.resolve("successor");
+        List<Entry> later = new ArrayList<>(entries(9, 12));
+        later.add(erasure(12, 2, Erasure.ofEntry(0)));
+        later.add(erasure(13, 2, new Erasure("s2", 13)));
+        later.add(new Entry(14, 2, 0, "", "of the new log"));
+        later.add(erasure(15, 2, Erasure.ofEntry(12)));
+        SampleArchive.add(successor, new UUID(3, 4), later, 10 * PART_BYTES);
+        Files.createFile(successor.resolve(new Gap(new UUID(3, 4), 0, 9).fileName()));
+
+        tasks.copy(new ArchiveCopy(archive, ALL, folder.resolve("clean"), false, false, Optional.of(successor)));
+
+        assertThat(read(folder.resolve("clean"), Archive.Selection.from(0)))
+                .filteredOn(entry -> entry.kind() == Entry.Kind.MESSAGE)
+                .extracting(Entry::offset)
+                .containsExactly(3L, 6L, 9L, 12L, 15L, 18L, 21L, 24L, 28L);
+
+        Path stranger = folder.resolve("stranger");
+        SampleArchive.add(stranger, new UUID(5, 6), List.of(new Entry(0, 7, 0, "", "other")), PART_BYTES);
+        assertThatThrownBy(() -> tasks.copy(
+                        new ArchiveCopy(archive, ALL, folder.resolve("wrong"), false, false, Optional.of(stranger))))
+                .hasMessageContaining("is not of a log that was restored from");
+    }
+
+    @Test
+    void shouldPruneWholeOldPartsAndStayValid() throws IOException {
+        long keptMs = (parts.get(2).from() + 1) * DAY_MS;
+        tasks.prune(archive, keptMs, true, question -> true);
+        assertThatThrownBy(() -> tasks.prune(archive, keptMs, false, question -> false))
+                .hasMessageContaining("nothing was deleted");
+        assertThat(Archive.open(archive).start()).isZero();
+
+        tasks.prune(archive, keptMs, false, question -> true);
+        tasks.check(archive);
+        assertThat(Archive.open(archive).start()).isEqualTo(parts.get(2).from());
+
+        tasks.prune(archive, Long.MAX_VALUE, false, question -> true);
+        tasks.check(archive);
+        assertThat(Archive.open(archive).parts()).containsExactly(parts.get(parts.size() - 1));
+        assertThat(Archive.open(archive).accepted()).hasSize(1);
+    }
+
+    @Test
+    void shouldNotPruneAnArchiveWhoseOldPartsAreElsewhere() throws IOException {
+        Files.delete(parts.get(0).file());
+
+        assertThatThrownBy(() -> tasks.prune(archive, Long.MAX_VALUE, false, question -> true))
+                .hasMessageContaining("lacks a part");
+        assertThat(parts.get(1).file()).exists();
+    }
+
+    private static Entry erasure(long offset, long epoch, Erasure erasure) {
+        return new Entry(
+                offset,
+                epoch,
+                0,
+                0,
+                "",
+                Erasure.STREAM,
+                RecordFormat.UNKNOWN_PREVIOUS,
+                erasure.message(""),
+                Entry.Kind.ERASURE,
+                "");
+    }
+
+    private static Range until(long offset) {
+        return new Range(OptionalLong.empty(), OptionalLong.of(offset), OptionalLong.empty());
     }
 
     private static List<Entry> entries(long from, long end) {

@@ -1,10 +1,14 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.cli.audit.ChosenStreams;
 import io.replicatedlog.cli.audit.SignerKey;
 import io.replicatedlog.cli.shell.CommandFailure;
 import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ParameterException;
 
 @Command(
         name = "audit",
@@ -20,5 +24,17 @@ final class Audit {
             throw new CommandFailure("--key takes the name of a file, not the key itself");
         }
         return FileNames.path(argument);
+    }
+
+    /** @param patterns the values of {@code --streams} */
+    static ChosenStreams streams(List<String> patterns, CommandLine command) {
+        try {
+            if (patterns.isEmpty() && command.getParseResult().hasMatchedOption("--streams")) {
+                throw new IllegalArgumentException("--streams is empty");
+            }
+            return ChosenStreams.of(patterns);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command, e.getMessage(), e);
+        }
     }
 }

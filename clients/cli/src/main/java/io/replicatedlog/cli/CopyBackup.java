@@ -1,11 +1,14 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.backup.ArchiveCopy;
+import io.replicatedlog.cli.entries.RangeOptions;
 import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -23,11 +26,20 @@ final class CopyBackup implements Callable<Integer> {
             description = "A directory: missing, empty, or an archive to extend.")
     Path directory;
 
-    @Option(names = "--from", paramLabel = "OFFSET", description = "The first entry to copy.")
-    Long from;
+    @Mixin
+    RangeOptions entries;
 
     @Option(names = "--accept-gap", description = "Continue although BACKUP starts behind the end of ARCHIVE.")
     boolean isGapAccepted;
+
+    @Option(names = "--accept-erased", description = "Continue although ARCHIVE has messages that BACKUP erases.")
+    boolean isErasedAccepted;
+
+    @Option(
+            names = "--erasures-of",
+            paramLabel = "SUCCESSOR",
+            description = "Also apply the erasures in this backup of the log that was restored from BACKUP.")
+    Path successor;
 
     CopyBackup(Shell shell) {
         this.shell = shell;
@@ -36,7 +48,13 @@ final class CopyBackup implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         shell.archives(shell::print)
-                .copy(backup, from == null ? OptionalLong.empty() : OptionalLong.of(from), directory, isGapAccepted);
+                .copy(new ArchiveCopy(
+                        backup,
+                        entries.range(),
+                        directory,
+                        isGapAccepted,
+                        isErasedAccepted,
+                        Optional.ofNullable(successor)));
         return 0;
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.calls.AdminCalls.Answer;
 import io.replicatedlog.cli.calls.Connection;
@@ -13,6 +14,7 @@ import io.replicatedlog.cli.shell.StoredText;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogException;
+import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import jakarta.json.JsonObject;
@@ -32,6 +34,8 @@ import picocli.CommandLine.Parameters;
 final class Erase implements Callable<Integer> {
 
     private static final String NOTHING_ERASED = "nothing was erased";
+
+    private static final String PATH = "/api/v1/erase";
 
     private final Shell shell;
 
@@ -63,6 +67,9 @@ final class Erase implements Callable<Integer> {
     @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")
     boolean isWaiting;
 
+    @Option(names = "--dry-run", description = "Only count the messages that would be erased.")
+    boolean isDryRun;
+
     @Option(names = "--json", description = "Write the result as a JSON object.")
     boolean isJson;
 
@@ -88,11 +95,12 @@ final class Erase implements Callable<Integer> {
                     + state.node() + "; " + NOTHING_ERASED);
         }
         if (!isConfirmed
-                && !shell.confirms(() -> "Erase " + selection() + entryDetails(calls, state.node()) + " at "
-                        + state.node() + "? This cannot be undone.")) {
+                && !isDryRun
+                && !shell.confirms(() -> "Erase " + selection() + details(calls, state.node()) + " at " + state.node()
+                        + "? This cannot be undone.")) {
             throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
         }
-        Answer answer = calls.request("POST", "/api/v1/erase", body(), any -> true);
+        Answer answer = calls.request("POST", PATH, body(isDryRun), any -> true);
         if (answer.type().endsWith(":not-found")) {
             throw new CommandFailure("A node is older than 0.4.0, and cannot erase; upgrade all nodes first");
         }
@@ -100,12 +108,21 @@ final class Erase implements Callable<Integer> {
             throw new CommandFailure(
                     "The log has trimmed offset " + offset + ". To erase that message from an archive, add --trimmed");
         }
-        long last =
+        if (isDryRun) {
+            showPreview(answer);
+            return 0;
+        }
+        long known =
                 answer.isSuccess() ? answer.body().getJsonNumber("offset").longValue() : earlierErasure(calls, answer);
+        // A repeated command also waits for the erasures of copies, which may have come later.
+        long last = answer.isSuccess()
+                ? known
+                : Math.max(
+                        known, calls.state().body().getJsonNumber("committed").longValue() - 1);
         String done = answer.isSuccess()
                 ? "Erased " + selection() + ". The erasure is at offset " + last
                 : "Nothing is left of " + selection()
-                        + (offset == null ? ". The last erasure of " + streams + " is at offset " + last : "");
+                        + (known >= 0 ? ". The last erasure of " + streams + " is at offset " + known : "");
         shell.ending()
                 .reached("the messages are hidden, but files may still have them; repeat the command with --wait");
         if (!isJson) {
@@ -130,6 +147,9 @@ final class Erase implements Callable<Integer> {
         if ((streams == null) == (offset == null) || offset != null && until != null) {
             throw connection.misuse("Give either STREAM, optionally with --until, or --offset");
         }
+        if (isDryRun && isWaiting) {
+            throw connection.misuse("--dry-run cannot be combined with --wait");
+        }
         if (offset != null && offset < 0) {
             throw connection.misuse("--offset must be at least 0");
         }
@@ -147,10 +167,38 @@ final class Erase implements Callable<Integer> {
                 + (until == null ? "" : " from before " + until.toInstant());
     }
 
-    /** Lets the operator notice a wrong offset. Empty for streams, and if the node does not show the entry. */
-    private String entryDetails(AdminCalls calls, String node) {
+    private void showPreview(Answer preview) {
+        shell.ending().reached(NOTHING_ERASED);
+        if (!preview.isSuccess()) {
+            throw preview.status() == 400 && preview.cause().contains("dryRun")
+                    ? new CommandFailure("A node is older than 0.5.0, and has no dry run; " + NOTHING_ERASED)
+                    : AdminCalls.failure(List.of(preview));
+        }
+        shell.show(
+                isJson
+                        ? preview.body().toString()
+                        : "Would erase " + counts(preview.body())
+                                + (mayBeTrimmed ? ", and what only archives have" : "") + "; " + NOTHING_ERASED);
+    }
+
+    private static String counts(JsonObject preview) {
+        long copies = preview.getJsonNumber("copies").longValue();
+        return (preview.getBoolean("complete") ? "" : "at least ")
+                + Words.count(preview.getJsonNumber("messages").longValue(), "message", "messages") + " of "
+                + Words.count(preview.getJsonNumber("streams").longValue(), "stream", "streams")
+                + (copies == 0
+                        ? ""
+                        : ", and " + Words.count(copies, "copy", "copies") + " that consumers have set aside");
+    }
+
+    /** Lets the operator notice a wrong selection. Empty if the node does not tell. */
+    private String details(AdminCalls calls, String node) {
         if (offset == null) {
-            return "";
+            Answer preview = calls.post(node, PATH, body(true)).join();
+            if (preview.status() == 403 || preview.type().equals(AdminCalls.CANNOT_ERASE)) {
+                throw AdminCalls.failure(List.of(preview));
+            }
+            return preview.isSuccess() ? " (" + counts(preview.body()) + ")" : "";
         }
         Answer entry = calls.get(node, "/api/v1/entries/" + offset).join();
         return entry.isSuccess()
@@ -160,7 +208,7 @@ final class Erase implements Callable<Integer> {
                 : "";
     }
 
-    private String body() {
+    private String body(boolean onlyCounts) {
         return JsonLine.of(json -> {
             if (offset != null) {
                 json.write("offset", offset);
@@ -174,20 +222,23 @@ final class Erase implements Callable<Integer> {
             if (mayBeTrimmed) {
                 json.write("trimmed", true);
             }
+            if (onlyCounts) {
+                json.write("dryRun", true);
+            }
         });
     }
 
     /**
      * Accepts a refusal if {@code --wait} repeats an earlier request. A mistyped name gets the same refusal, but has no erasure.
      *
-     * @return no erasure of the selected messages is above this offset
+     * @return the offset of the last erasure of the selection; -1 if that is unknown
      */
     private long earlierErasure(AdminCalls calls, Answer refusal) throws InterruptedException {
         if (!isWaiting || !refusal.type().equals(AdminCalls.NOTHING_TO_ERASE)) {
             throw AdminCalls.failure(List.of(refusal));
         }
         if (offset != null) {
-            return calls.state().body().getJsonNumber("committed").longValue() - 1;
+            return -1;
         }
         AtomicLong newest = new AtomicLong(-1);
         try (LogClient log = connection.client().build()) {
@@ -196,6 +247,12 @@ final class Erase implements Callable<Integer> {
                             .filter(selection -> selection.streams().equals(streams))
                             .ifPresent(same -> newest.set(erasure.offset())));
         } catch (LogException e) {
+            // The role log-eraser cannot read the erasures, but the refusal tells a known stream from a mistyped one.
+            if (e instanceof RefusedException denied
+                    && denied.status() == 403
+                    && refusal.cause().startsWith("No message of")) {
+                return -1;
+            }
             throw new CommandFailure(refusal.cause() + ". Cannot look for an earlier erasure: " + e.getMessage(), e);
         }
         if (newest.get() < 0) {

@@ -1,10 +1,13 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.cli.audit.ChosenStreams;
 import io.replicatedlog.cli.audit.Evidence;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.StoredText;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -39,6 +42,13 @@ final class InitEvidence implements Callable<Integer> {
             description = "The unique name of evidence and key, like example.com/orders. Default: a random name.")
     String origin;
 
+    @Option(
+            names = "--streams",
+            paramLabel = "STREAMS",
+            split = ",",
+            description = "Evidence of only these streams or prefixes, like 'audit-*'. Default: the whole log.")
+    List<String> streams = new ArrayList<>();
+
     InitEvidence(Shell shell) {
         this.shell = shell;
     }
@@ -49,9 +59,11 @@ final class InitEvidence implements Callable<Integer> {
             throw new ParameterException(
                     command.commandLine(), "--origin must have 1 to 200 characters of ASCII, without spaces and +");
         }
+        ChosenStreams chosen = Audit.streams(streams, command.commandLine());
         String name = origin == null ? "replicated-log/" + UUID.randomUUID() : origin;
         shell.ending().reached("the key and the evidence may be incomplete");
-        shell.print(Evidence.create(directory, Audit.keyFile(keyFile), name).toString());
+        shell.print(
+                Evidence.create(directory, Audit.keyFile(keyFile), name, chosen).toString());
         return 0;
     }
 }

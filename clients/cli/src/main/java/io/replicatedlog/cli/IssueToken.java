@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.replicatedlog.cli.setup.TokenKey;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.log.Ages;
 import io.replicatedlog.log.StreamName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,9 +37,6 @@ final class IssueToken implements Callable<Integer> {
     private static final String REFUSED =
             "(?s).*[\\p{Cc}\\p{Zl}\\p{Zp}\\p{Cs}\\u202A-\\u202E\\u2066-\\u2069\\uFEFF\\uFFFD].*";
 
-    private static final Map<Character, Duration> UNITS = Map.of(
-            's', Duration.ofSeconds(1), 'm', Duration.ofMinutes(1), 'h', Duration.ofHours(1), 'd', Duration.ofDays(1));
-
     private final Shell shell;
 
     @Spec
@@ -69,14 +67,20 @@ final class IssueToken implements Callable<Integer> {
     @Option(names = "--consume", paramLabel = "NAME", description = "May run this consumer; add --read for its input.")
     List<String> consumers = new ArrayList<>();
 
+    @Option(names = "--erase", paramLabel = "STREAM", description = "May erase this stream, or prefix.")
+    List<String> erased = new ArrayList<>();
+
     @Option(names = "--write-all", description = "May append anywhere, also without a stream.")
     boolean writesAll;
 
-    @Option(names = "--read-all", description = "May read the whole log, as an auditor must.")
+    @Option(names = "--read-all", description = "May read the whole log.")
     boolean readsAll;
 
     @Option(names = "--backup", description = "May back up the whole log.")
     boolean isBackup;
+
+    @Option(names = "--trim", description = "May trim the log.")
+    boolean isTrimmer;
 
     @Option(names = "--admin", description = "May do everything.")
     boolean isAdmin;
@@ -112,8 +116,19 @@ final class IssueToken implements Callable<Integer> {
         List<String> roles = new ArrayList<>();
         written.forEach(stream -> roles.add("log-writer:" + pattern("--write", "", stream)));
         read.forEach(stream -> roles.add("log-reader:" + pattern("--read", "", stream)));
+        erased.forEach(stream -> roles.add("log-eraser:" + pattern("--erase", "", stream)));
         consumers.forEach(consumer -> roles.add("log-consumer:" + pattern("--consume", "consumer:", consumer)));
-        Map.of("log-writer", writesAll, "log-reader", readsAll, "log-backup", isBackup, "log-admin", isAdmin)
+        Map.of(
+                        "log-writer",
+                        writesAll,
+                        "log-reader",
+                        readsAll,
+                        "log-backup",
+                        isBackup,
+                        "log-trimmer",
+                        isTrimmer,
+                        "log-admin",
+                        isAdmin)
                 .forEach((role, isGranted) -> {
                     if (isGranted) {
                         roles.add(role);
@@ -135,11 +150,10 @@ final class IssueToken implements Callable<Integer> {
     }
 
     private Instant end() {
-        if (!lifetime.matches("[1-9]\\d{0,4}[smhd]")) {
-            throw misuse("--valid must be a number from 1 to 99999 with s, m, h or d, like 90d");
-        }
-        int last = lifetime.length() - 1;
-        Duration time = UNITS.get(lifetime.charAt(last)).multipliedBy(Long.parseLong(lifetime.substring(0, last)));
+        Duration time = Ages.parse(lifetime)
+                .filter(any -> lifetime.matches("[1-9]\\d{0,4}."))
+                .orElseThrow(() -> misuse(
+                        "--valid must be a number from 1 to 99999 with s, m, h or d, like 90d, or years like 2y"));
         return Instant.now().plus(time).truncatedTo(ChronoUnit.SECONDS);
     }
 

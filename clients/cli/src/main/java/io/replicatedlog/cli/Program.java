@@ -47,6 +47,7 @@ final class Program {
             CheckBackup.class,
             RestoreBackup.class,
             CopyBackup.class,
+            PruneArchive.class,
             SalvageDirectory.class,
             Audit.class,
             PrintCompletion.class);

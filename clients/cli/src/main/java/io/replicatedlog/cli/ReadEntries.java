@@ -206,7 +206,12 @@ final class ReadEntries implements Callable<Integer> {
         try (Follower follower = feed.follow(first, event -> handle(event, out));
                 ReaderWatch watch = new ReaderWatch(shell)) {
             CompletableFuture<Void> ended = follower.ended().toCompletableFuture();
+            boolean lacksErased = false;
             while (!ended.isDone()) {
+                if (!lacksErased && follower.erased()) {
+                    lacksErased = true;
+                    noteErased(true, out);
+                }
                 Thread.sleep(FLUSH_PERIOD_MS);
                 out.flush();
                 if (watch.isReaderGone()) {

@@ -7,9 +7,9 @@ import io.replicatedlog.cli.audit.Sealer;
 import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.LeafPages;
+import io.replicatedlog.cli.calls.LeafPages.Source;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
@@ -82,10 +82,11 @@ final class SealLog implements Callable<Integer> {
                     .reached(() -> "the evidence has at least " + Words.count(sealer.size(), "entry", "entries")
                             + "; the next seal continues");
             long before = sealer.size();
-            seal(log.feed(), LeafPages.head(log.feed(), Level.LINEARIZABLE), sealer);
+            Source source = new Source(log, sealer.streams(), Level.LINEARIZABLE);
+            seal(source, source.head(), sealer);
             report(sealer, before);
             if (isFollowing) {
-                follow(log.feed(), sealer);
+                follow(source, sealer);
             }
         }
         return 0;
@@ -101,15 +102,15 @@ final class SealLog implements Callable<Integer> {
     }
 
     /** Ends only with an exception. */
-    private void follow(Feed feed, Sealer sealer) throws IOException, InterruptedException {
+    private void follow(Source source, Sealer sealer) throws IOException, InterruptedException {
         boolean isWaiting = false;
         while (true) {
             Thread.sleep(FOLLOW_PERIOD_MS);
             long before = sealer.size();
             try {
-                FeedPage head = LeafPages.head(feed, Level.LINEARIZABLE);
+                FeedPage head = source.head();
                 if (head.committed() != sealer.end() || !head.next().logId().equals(sealer.logId())) {
-                    seal(feed, head, sealer);
+                    seal(source, head, sealer);
                 }
                 isWaiting = false;
             } catch (UnavailableException e) {
@@ -130,21 +131,24 @@ final class SealLog implements Callable<Integer> {
     }
 
     /** Seals up to the end in {@code head}. If the nodes fail, it signs the entries that it has read. */
-    private void seal(Feed feed, FeedPage head, Sealer sealer) throws IOException {
-        long from = firstToSeal(feed, head, sealer);
+    private void seal(Source source, FeedPage head, Sealer sealer) throws IOException {
+        long from = firstToSeal(source, head, sealer);
         boolean isSuperseding = from < sealer.end();
         long size = sealer.size();
-        if (isSuperseding && from == head.committed()) {
+        boolean isWholeLog = sealer.streams().isWholeLog();
+        if (isSuperseding && from == head.committed() && isWholeLog) {
             repeatLeafBefore(from, sealer);
+        } else if (isSuperseding && from == head.committed()) {
+            sealer.add(from, from, List.of());
         }
-        LeafPages pages = pages(feed, head, from, head.committed());
+        LeafPages pages = source.pages(head, 0, from, head.committed());
         LongConsumer progress = shell.entryProgress("Sealing", head.committed() - from);
         try {
             for (long count = 1; pages.hasNext(); count++) {
                 LeafPages.Page page = pages.next();
                 progress.accept(page.start() - from);
                 requireNoGap(page);
-                if (!page.leaves().isEmpty()) {
+                if (!page.leaves().isEmpty() || !isWholeLog) {
                     add(page, head, sealer);
                 }
                 if (count % PAGES_PER_CHECKPOINT == 0) {
@@ -155,7 +159,7 @@ final class SealLog implements Callable<Integer> {
             sealer.commit();
             throw e;
         }
-        if (isSuperseding && sealer.addedSize() == size) {
+        if (isSuperseding && isWholeLog && sealer.addedSize() == size) {
             throw noEntryToSeal();
         }
         sealer.useLog(head.next().logId());
@@ -180,7 +184,7 @@ final class SealLog implements Callable<Integer> {
         if (page.start() > sealer.end()) {
             shell.print("accepted gap: " + Words.entries(sealer.end(), page.start()) + " never sealed");
         }
-        page.leaves().forEach(sealer::add);
+        sealer.add(page.start(), page.end(), page.leaves());
         // Only now, so that a seal which fails before leaves the replacement to be accepted again.
         sealer.useLog(head.next().logId());
     }
@@ -196,14 +200,14 @@ final class SealLog implements Callable<Integer> {
         return new CommandFailure("The new log has no entry to seal; accept the replacement when it has a new one");
     }
 
-    private long firstToSeal(Feed feed, FeedPage head, Sealer sealer) throws IOException {
+    private long firstToSeal(Source source, FeedPage head, Sealer sealer) throws IOException {
         long end = sealer.end();
-        Optional<String> difference = differenceAt(end, feed, head, sealer);
+        Optional<String> difference = differenceAt(end, source, head, sealer);
         String id = head.next().logId();
         boolean hasOtherId = end > 0 && !id.isEmpty() && !sealer.logId().isEmpty() && !id.equals(sealer.logId());
         boolean isReplaced = difference.isPresent() || hasOtherId;
         if (replacedFrom != null) {
-            requireAcceptable(replacedFrom, isReplaced, feed, head, sealer);
+            requireAcceptable(replacedFrom, isReplaced, source, head, sealer);
             return replacedFrom;
         }
         if (isReplaced) {
@@ -216,15 +220,15 @@ final class SealLog implements Callable<Integer> {
     }
 
     /** @param isReplaced whether the id or the end of the log shows a replacement */
-    private static void requireAcceptable(long from, boolean isReplaced, Feed feed, FeedPage head, Sealer sealer)
+    private static void requireAcceptable(long from, boolean isReplaced, Source source, FeedPage head, Sealer sealer)
             throws IOException {
         Optional<String> earlier = from > sealer.end()
                 ? Optional.of("the sealed entries end at offset " + sealer.end())
-                : differenceAt(from, feed, head, sealer);
+                : differenceAt(from, source, head, sealer);
         if (earlier.isPresent()) {
             throw new CommandFailure("--accept-replaced " + from + " is too high: " + earlier.get());
         }
-        if (!isReplaced && (from == sealer.end() || !needsNewLeaf(from, sealer, feed, head))) {
+        if (!isReplaced && (from == sealer.end() || !needsNewLeaf(from, sealer, source, head))) {
             throw new CommandFailure("--accept-replaced " + from + " has nothing to accept: no sealed entry differs"
                     + " at that offset. Name the lowest offset that differs, or seal without the option");
         }
@@ -234,29 +238,32 @@ final class SealLog implements Callable<Integer> {
     }
 
     /** Tests that the log reaches an offset, and that the entry before is the sealed one, if both still exist. */
-    private static Optional<String> differenceAt(long offset, Feed feed, FeedPage head, Sealer sealer)
+    private static Optional<String> differenceAt(long offset, Source source, FeedPage head, Sealer sealer)
             throws IOException {
         if (head.committed() < offset) {
             return Optional.of("the log ends at offset " + head.committed() + ", not at " + offset + " or later");
         }
-        return sealer.leafAt(offset - 1).isPresent() && differs(offset - 1, sealer, feed, head)
-                ? Optional.of("entry " + (offset - 1) + " is not what was sealed")
+        Optional<Leaf> last = sealer.leafBefore(offset);
+        return last.isPresent() && differs(entryAt(last.get().offset(), source, head), sealer)
+                ? Optional.of("entry " + last.get().offset() + " is not what was sealed")
                 : Optional.empty();
     }
 
-    /** Returns whether the log still has an entry at this offset, and that is not the sealed one. */
-    private static boolean differs(long offset, Sealer sealer, Feed feed, FeedPage head) throws IOException {
-        List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
-        return !found.isEmpty() && !sealer.hasSealed(found.get(0));
+    private static LeafPages.Page entryAt(long offset, Source source, FeedPage head) {
+        return source.pages(head, 0, offset, offset + 1).next();
+    }
+
+    /** Returns whether the log still has the offset of a page, and not what was sealed there. */
+    private static boolean differs(LeafPages.Page page, Sealer sealer) throws IOException {
+        return page.leaves().isEmpty()
+                ? page.start() == page.from() && sealer.leafAt(page.from()).isPresent()
+                : !sealer.hasSealed(page.leaves().get(0));
     }
 
     /** As {@link #differs}, and also true for an erasure that release 0.3.0 has sealed as a message. */
-    private static boolean needsNewLeaf(long offset, Sealer sealer, Feed feed, FeedPage head) throws IOException {
-        List<Leaf> found = pages(feed, head, offset, offset + 1).next().leaves();
-        return !found.isEmpty() && (!sealer.hasSealed(found.get(0)) || sealer.lacksErasure(found.get(0)));
-    }
-
-    private static LeafPages pages(Feed feed, FeedPage head, long from, long end) {
-        return new LeafPages(feed, Level.LINEARIZABLE, head.next().logId(), 0, from, end);
+    private static boolean needsNewLeaf(long offset, Sealer sealer, Source source, FeedPage head) throws IOException {
+        LeafPages.Page page = entryAt(offset, source, head);
+        return differs(page, sealer)
+                || !page.leaves().isEmpty() && sealer.lacksErasure(page.leaves().get(0));
     }
 }

@@ -136,7 +136,9 @@ final class ShowStatus implements Callable<Integer> {
                 text(state, "end"),
                 text(state, "lag"),
                 states.version(self).orElse("-"),
-                failure);
+                problem(
+                        failure,
+                        !state.containsKey("protect") && states.hasProtection() ? List.of("protect") : List.of()));
         if (state.getString("role").equals("PRIMARY")) {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
                 // The primary counts from 0 for a node that has not answered it yet.
@@ -149,7 +151,7 @@ final class ShowStatus implements Callable<Integer> {
                         isUnknown ? "-" : text(node, "acknowledged"),
                         isUnknown ? "-" : text(node, "lag"),
                         states.version(text(node, "url")).orElse("-"),
-                        node.getString("lastError", ""));
+                        problem(node.getString("lastError", ""), NodeStates.texts(node, "otherRules")));
             }
         } else {
             state.getJsonArray("members").getValuesAs(JsonString::getString).stream()
@@ -163,6 +165,13 @@ final class ShowStatus implements Callable<Integer> {
                             states.version(url).orElse("-")));
         }
         return table;
+    }
+
+    /** @param otherRules a node of a release before 0.5.0 protects nothing, and cannot report that */
+    private static String problem(String failure, List<String> otherRules) {
+        return otherRules.isEmpty()
+                ? failure
+                : (failure.isEmpty() ? "" : failure + "; ") + "other rules: " + String.join(", ", otherRules);
     }
 
     private static String word(JsonObject object, String name) {

@@ -1,8 +1,11 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Archive;
+import io.replicatedlog.backup.Gap;
+import io.replicatedlog.cli.audit.ChosenStreams;
 import io.replicatedlog.cli.audit.Comparison;
 import io.replicatedlog.cli.audit.Comparison.Verdict;
+import io.replicatedlog.cli.audit.Demands;
 import io.replicatedlog.cli.audit.Evidence;
 import io.replicatedlog.cli.audit.EvidenceException;
 import io.replicatedlog.cli.audit.Leaf;
@@ -13,10 +16,10 @@ import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.Age;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.LeafPages;
+import io.replicatedlog.cli.calls.LeafPages.Source;
 import io.replicatedlog.cli.calls.LoggedErasures;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
@@ -28,17 +31,22 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The exit status 1 is kept for findings, so that a script can raise an alarm on it. Any other failure has 3. */
 @Command(
@@ -65,8 +73,29 @@ final class VerifyLog implements Callable<Integer> {
     @Option(
             names = "--keep",
             paramLabel = "AGE",
-            description = "Fail if entries were trimmed that are younger than this, like 90d, 12h, 30m or 10s.")
+            description =
+                    "Fail if entries were trimmed that are younger than this, like 90d or 7y. For chosen streams, also if they were erased younger.")
     String keep;
+
+    @Option(
+            names = "--streams",
+            paramLabel = "STREAMS",
+            split = ",",
+            description = "Check only these streams or prefixes. Default: all that the evidence has.")
+    List<String> streams = new ArrayList<>();
+
+    @Option(
+            names = "--accept-erasure",
+            paramLabel = "OFFSET",
+            split = ",",
+            description = "Allow that this erasure came before --keep.")
+    List<Long> acceptedErasures = new ArrayList<>();
+
+    @Spec
+    CommandSpec command;
+
+    /** The entries to check. */
+    private ChosenStreams chosen;
 
     @Option(
             names = "--sealed-within",
@@ -104,7 +133,10 @@ final class VerifyLog implements Callable<Integer> {
         shell.ending().reached("no verdict: the evidence is not checked");
         try {
             List<String> copies = backup == null ? connection.urls() : List.of(backup.toString());
-            return verify(copies, keptSinceMs(), Optional.ofNullable(verifier).map(VerifierKey::ofArgument));
+            return verify(
+                    copies,
+                    Optional.ofNullable(keep).map(age -> Age.of("--keep", age, connection)),
+                    Optional.ofNullable(verifier).map(VerifierKey::ofArgument));
         } catch (ParameterException e) {
             throw e;
         } catch (IOException | RuntimeException | OutOfMemoryError | LinkageError e) {
@@ -112,26 +144,34 @@ final class VerifyLog implements Callable<Integer> {
         }
     }
 
-    private long keptSinceMs() {
-        return keep == null
-                ? Long.MAX_VALUE
-                : System.currentTimeMillis()
-                        - Age.of("--keep", keep, connection).toMillis();
+    private ChosenStreams chosen(Evidence evidence) {
+        ChosenStreams asked = Audit.streams(streams, command.commandLine());
+        if (!asked.patterns().stream().allMatch(evidence.streams()::includes)) {
+            throw connection.misuse(
+                    "The evidence is only of " + evidence.streams() + "; --streams must lie within that");
+        }
+        return asked.isWholeLog() ? evidence.streams() : asked;
     }
 
-    private int verify(List<String> copies, long keptSinceMs, Optional<VerifierKey> key) throws IOException {
+    private int verify(List<String> copies, Optional<Duration> kept, Optional<VerifierKey> key) throws IOException {
         try {
             Evidence evidence = new Evidence(directory, key.isPresent() ? key.get() : Evidence.verifierOf(directory));
+            chosen = chosen(evidence);
+            Demands demands = new Demands(chosen, kept, Set.copyOf(acceptedErasures), System.currentTimeMillis());
             Runs runs = evidence.checkAll(shell.entryProgress("Checking " + directory, evidence.size()));
             shell.ending().reached("no verdict: only the evidence is checked");
-            report(directory + ": " + Words.count(evidence.size(), "entry", "entries") + ", signed by "
+            report(directory + ": " + Words.count(evidence.size(), "entry", "entries")
+                    + (evidence.streams().isWholeLog() ? "" : " of " + evidence.streams()) + ", signed by "
                     + evidence.signer());
             runs.breaks().forEach(line -> report(directory + ": " + line));
-            SealedErasures erasures = new SealedErasures(evidence, runs);
+            SealedErasures erasures = new SealedErasures(evidence, runs, demands);
+            if (erasures.reportEarly(line -> report(directory + ": " + line))) {
+                verdict = Verdict.ERASED_EARLY;
+            }
             for (String copy : copies) {
                 shell.ending().reached("no verdict: the comparison with " + copy + " is incomplete");
                 Comparison comparison =
-                        new Comparison(evidence, runs, erasures, keptSinceMs, line -> report(copy + ": " + line));
+                        new Comparison(evidence, runs, erasures, demands, line -> report(copy + ": " + line));
                 try {
                     compare(copy, comparison);
                     comparison.finish();
@@ -148,6 +188,7 @@ final class VerifyLog implements Callable<Integer> {
             case UNKNOWN -> fail(UNKNOWN, "Cannot tell whether the log is what was sealed");
             case OVERDUE -> fail(DIFFERS, "Entries were not sealed within " + sealedWithin);
             case TRIMMED_EARLY -> fail(DIFFERS, "Entries were trimmed that are younger than " + keep);
+            case ERASED_EARLY -> fail(DIFFERS, "Entries were erased that were younger than " + keep);
             case DIFFERS -> fail(DIFFERS, "The log is not what was sealed");
         };
     }
@@ -171,17 +212,16 @@ final class VerifyLog implements Callable<Integer> {
 
     private void compareNode(String url, LogClientBuilder node, Comparison comparison) {
         try (LogClient log = node.build()) {
-            Feed feed = log.feed();
-            FeedPage head = LeafPages.head(feed, Level.COMMITTED);
+            Source source = new Source(log, chosen, Level.COMMITTED);
+            FeedPage head = source.head();
             if (head.committed() < comparison.end()) {
-                head = confirmEnd(feed, head, comparison);
+                head = confirmEnd(source, head, comparison);
             }
             long end = Math.min(head.committed(), comparison.end());
             comparison.begin(head.committed(), false);
             comparison.trimmedBefore(head.start());
             LoggedErasures logged = new LoggedErasures(log, Level.COMMITTED);
-            LeafPages pages =
-                    new LeafPages(feed, Level.COMMITTED, head.next().logId(), head.start(), head.start(), end);
+            LeafPages pages = source.pages(head, head.start(), head.start(), end);
             LongConsumer progress = shell.entryProgress("Verifying " + url, end - head.start());
             while (pages.hasNext()) {
                 LeafPages.Page page = pages.next();
@@ -194,9 +234,10 @@ final class VerifyLog implements Callable<Integer> {
                     comparison.compare(
                             page.leaves().get(i), page.entries().get(i).message());
                 }
+                comparison.reached(page.end());
             }
             pages.confirmStart();
-            reportUnsealed(feed, head, comparison);
+            reportUnsealed(source, head, comparison);
         }
     }
 
@@ -209,22 +250,27 @@ final class VerifyLog implements Callable<Integer> {
         }
     }
 
-    private void reportUnsealed(Feed feed, FeedPage head, Comparison comparison) {
+    /** In the whole log, the first unsealed entry is enough to know their number. */
+    private void reportUnsealed(Source source, FeedPage head, Comparison comparison) {
         long from = Math.max(comparison.end(), head.start());
         Optional<Instant> oldest = Optional.empty();
-        while (from < head.committed() && oldest.isEmpty()) { // a trim may overtake the read
-            LeafPages.Page page =
-                    new LeafPages(feed, Level.COMMITTED, head.next().logId(), 0, from, from + 1).next();
-            from = page.start();
-            oldest = page.leaves().stream().findFirst().map(leaf -> Instant.ofEpochMilli(leaf.timestamp()));
+        long count = 0;
+        LeafPages pages = source.pages(head, 0, from, head.committed());
+        while (pages.hasNext() && (oldest.isEmpty() || !chosen.isWholeLog())) {
+            LeafPages.Page page = pages.next();
+            from = oldest.isEmpty() && page.start() > page.from() ? page.start() : from; // a trim may overtake the read
+            oldest = oldest.or(
+                    () -> page.leaves().stream().findFirst().map(leaf -> Instant.ofEpochMilli(leaf.timestamp())));
+            count += page.leaves().size();
         }
-        comparison.unsealed(from, oldest, isOverdue);
+        comparison.unsealed(
+                from, chosen.isWholeLog() ? Math.max(0, head.committed() - from) : count, oldest, isOverdue);
     }
 
     /** Only a majority can tell a shortened log from a node that is behind. */
-    private static FeedPage confirmEnd(Feed feed, FeedPage own, Comparison comparison) {
+    private static FeedPage confirmEnd(Source source, FeedPage own, Comparison comparison) {
         try {
-            FeedPage confirmed = LeafPages.head(feed, Level.LINEARIZABLE);
+            FeedPage confirmed = source.head(Level.LINEARIZABLE);
             if (confirmed.committed() < comparison.end()) {
                 comparison.shortenedTo(confirmed.committed());
             }
@@ -252,23 +298,32 @@ final class VerifyLog implements Callable<Integer> {
         comparison.trimmedBefore(archive.start());
         LongConsumer progress = shell.entryProgress("Verifying " + backup, archive.end() - archive.start());
         AtomicReference<Entry> oldestUnsealed = new AtomicReference<>();
+        AtomicLong unsealed = new AtomicLong();
         archive.read(Archive.Selection.from(0), (previousEpoch, records) -> {
             progress.accept(records.first() - archive.start());
             comparison.trimmedBefore(records.first());
             for (Entry entry : records) {
-                if (entry.offset() < end) {
+                boolean isChosen = chosen.includes(entry.stream())
+                        || entry.kind() == Entry.Kind.ERASURE && chosen.has(leaf(entry));
+                if (isChosen && entry.offset() < end) {
                     comparison.compare(leaf(entry), entry.message());
-                } else {
+                } else if (isChosen) {
                     oldestUnsealed.compareAndSet(null, entry);
+                    unsealed.incrementAndGet();
                 }
             }
+            comparison.reached(Math.min(end, records.end()));
         });
         if (end < comparison.end()) {
             comparison.cannotTell(Words.entries(end, comparison.end()) + " sealed, but the backup ends before");
         } else {
             Optional<Entry> oldest = Optional.ofNullable(oldestUnsealed.get());
             comparison.unsealed(
-                    oldest.map(Entry::offset).orElse(archive.end()),
+                    archive.gaps().stream()
+                            .filter(gap -> gap.from() <= end)
+                            .mapToLong(Gap::end)
+                            .reduce(end, Math::max),
+                    unsealed.get(),
                     oldest.map(entry -> Instant.ofEpochMilli(entry.timestamp())),
                     isOverdue);
         }

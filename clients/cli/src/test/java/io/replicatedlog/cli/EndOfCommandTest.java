@@ -286,6 +286,18 @@ class EndOfCommandTest {
                     "the copy is complete",
                     EndOfCommandTest::copyBackup),
             new Row(
+                    "prune",
+                    "@archive --keep 7y",
+                    Work.CHANGE,
+                    false,
+                    "of log \\S+",
+                    "No part is that old",
+                    "the next prune continues",
+                    box -> {
+                        copyBackup(box);
+                        box.succeed("copy @backup @archive");
+                    }),
+            new Row(
                     "salvage",
                     "@data @backup",
                     Work.CHANGE,

@@ -25,6 +25,8 @@ class EraseTest {
 
     private static final String ERASED = "{'offset':10,'timestamp':5,'before':10}";
 
+    private static final String PREVIEW = "{'messages':1200,'streams':1,'copies':0,'complete':true}";
+
     @TempDir
     private Path folder;
 
@@ -112,15 +114,36 @@ class EraseTest {
 
     @Test
     void shouldAskOnATerminal() {
-        primary.on("/erase", 200, ERASED);
+        primary.on("/erase", 200, PREVIEW).on("/erase", 200, PREVIEW).on("/erase", 200, ERASED);
 
         assertThat(onTerminal("n", "erase", "a"))
-                .contains("Erase the messages of the stream a at", "[y/N]", "Not confirmed");
+                .contains(
+                        "Erase the messages of the stream a (1,200 messages of 1 stream) at", "[y/N]", "Not confirmed");
         primary.on("/entries/3", 200, "{'offset':3,'timestamp':5000,'message':'m','stream':'b'}");
         assertThat(onTerminal("n", "erase", "--offset", "3")).contains("at offset 3 (b, 1970-01-01T00:00:05Z) at");
-        assertThat(sent()).isEmpty();
+        assertThat(sent()).singleElement().asString().endsWith("\"dryRun\":true}");
         assertThat(onTerminal("y", "erase", "a")).contains("Erased");
         assertThat(onTerminal("n", "erase", "a", "--yes")).contains("Erased").doesNotContain("[y/N]");
+    }
+
+    @Test
+    void shouldOnlyCountInADryRun() {
+        primary.on("/erase", 200, "{'messages':5,'streams':2,'copies':1,'complete':false}")
+                .on("/erase", 400, "{'detail':'dryRun is unknown'}");
+
+        assertThat(box.succeed("erase a* --dry-run"))
+                .isEqualTo(
+                        "Would erase at least 5 messages of 2 streams, and 1 copy that consumers have set aside; nothing was erased\n");
+        assertThat(run("erase a* --dry-run").err()).contains("older than 0.5.0");
+        assertThat(sent()).hasSize(2).allMatch(body -> body.endsWith("\"dryRun\":true}"));
+    }
+
+    @Test
+    void shouldNameAPrimaryOfAnOlderReleaseThatProtectsNothing() {
+        secondary.on("/cluster", 200, "{'role':'SECONDARY','url':'" + secondary.url() + "','protect':['audit-*']}");
+        assertThat(box.succeed("status")).doesNotContain("other rules");
+
+        assertThat(box.succeed("status")).containsPattern(primary.url() + " .* other rules: protect\n");
     }
 
     private String onTerminal(String answer, String... arguments) {

@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -33,6 +36,9 @@ final class FakeLog implements AutoCloseable {
     private final HttpServer server;
     private final List<Entry> entries = new ArrayList<>();
 
+    /** The names and prefixes that were read; empty for the whole log. */
+    final Set<String> asked = ConcurrentHashMap.newKeySet();
+
     volatile String id = "first";
     volatile long start;
     volatile int pageEntries = 10_000;
@@ -50,7 +56,7 @@ final class FakeLog implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         server.createContext("/api/v1/entries", this::answer);
-        server.createContext("/api/v1/streams/log:erasures", this::answerErasures);
+        server.createContext("/api/v1/streams/", this::answer);
         server.start();
     }
 
@@ -86,14 +92,6 @@ final class FakeLog implements AutoCloseable {
         return new Entry(timestamp, "log:erasures", message, "dpo", "erasure");
     }
 
-    private synchronized void answerErasures(HttpExchange exchange) throws IOException {
-        List<String> page = IntStream.range((int) start, entries.size())
-                .filter(offset -> entries.get(offset).stream().equals("log:erasures"))
-                .mapToObj(this::json)
-                .toList();
-        send(exchange, 200, page(page, entries.size()));
-    }
-
     synchronized void cutTo(int end) {
         entries.subList(end, entries.size()).clear();
     }
@@ -103,9 +101,18 @@ final class FakeLog implements AutoCloseable {
         for (String parameter : exchange.getRequestURI().getQuery().split("&")) {
             query.put(parameter.split("=")[0], parameter.split("=")[1]);
         }
-        boolean isEnd = query.get("from").equals("end");
-        int from = isEnd ? entries.size() : Integer.parseInt(query.get("from"));
-        if (!isEnd) {
+        String name = exchange.getRequestURI().getPath().replaceFirst("/api/v1/(entries|streams/)", "");
+        String prefix = query.getOrDefault("prefix", "");
+        Predicate<Entry> isShown = entry -> (name.isEmpty()
+                        ? entry.stream().startsWith(prefix)
+                        : entry.stream().equals(name))
+                && (name.isEmpty() && prefix.isEmpty()
+                        || query.containsKey("erased")
+                        || !entry.flag().equals("erased"));
+        asked.add(name + (prefix.isEmpty() ? "" : prefix + "*"));
+        boolean isEnd = "end".equals(query.get("from"));
+        int from = isEnd ? entries.size() : Integer.parseInt(query.getOrDefault("from", Long.toString(start)));
+        if (!isEnd && name.isEmpty()) {
             beforePage.accept(from);
         }
         String expectedId = exchange.getRequestHeaders().getFirst("Log-Id");
@@ -116,16 +123,23 @@ final class FakeLog implements AutoCloseable {
         } else if (from < start) {
             send(exchange, 410, "{'type':'trimmed','start':" + start + "}");
         } else {
-            send(exchange, 200, forgery.apply(page(from, Integer.parseInt(query.get("limit")))));
+            send(
+                    exchange,
+                    200,
+                    (name.isEmpty() ? forgery : UnaryOperator.<String>identity())
+                            .apply(page(from, Integer.parseInt(query.get("limit")), isShown)));
         }
     }
 
-    private String page(int from, int limit) {
+    private String page(int from, int limit, Predicate<Entry> isShown) {
         List<String> page = new ArrayList<>();
-        for (int offset = from; offset < entries.size() && page.size() < Math.min(limit, pageEntries); offset++) {
-            page.add(json(offset));
+        int offset = from;
+        for (; offset < entries.size() && page.size() < Math.min(limit, pageEntries); offset++) {
+            if (isShown.test(entries.get(offset))) {
+                page.add(json(offset));
+            }
         }
-        return page(page, from + page.size());
+        return page(page, offset);
     }
 
     private String page(List<String> page, int next) {

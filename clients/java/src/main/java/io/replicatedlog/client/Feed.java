@@ -37,6 +37,14 @@ public class Feed {
     }
 
     /**
+     * Returns this feed with its {@linkplain FeedEvent.Entry#erased erased} entries, which a stream or a prefix otherwise leaves out.
+     * Nodes before release 0.5.0 refuse its reads.
+     */
+    public Feed withErased() {
+        return new Feed(reader, selection.withErased());
+    }
+
+    /**
      * Reads a page:
      *
      * <pre>{@code

@@ -34,7 +34,7 @@ public sealed interface FeedEvent {
         }
 
         /**
-         * Returns whether this entry was erased, so that its message is empty. Only reads of the whole log have such entries.
+         * Returns whether this entry was erased, so that its message is empty. Only the whole log and {@link Feed#withErased} have such entries.
          * As with {@link #by}, {@code equals} ignores the result.
          */
         public boolean erased() {

@@ -28,4 +28,12 @@ public interface Follower extends AutoCloseable {
     default Optional<String> failure() {
         return Optional.empty();
     }
+
+    /**
+     * Returns whether erased entries of the stream or the prefix were left out so far. The result is true before the handler receives
+     * the entries behind them. Check it before you decide from a state that the handler has built.
+     */
+    default boolean erased() {
+        return false;
+    }
 }

@@ -58,6 +58,9 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private final Serial steps = new Serial(this::broke);
 
+    /** Set once a node has left erased entries out. */
+    private volatile boolean lacksErased;
+
     /** The events that the subscriber receives next. */
     private final Deque<E> events = new ArrayDeque<>();
 
@@ -299,6 +302,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     private void receive(EventParser.Event event) {
         int node = connection.node();
         try {
+            lacksErased = lacksErased || "erased".equals(event.name());
             List<E> next = source.receive(event);
             if (!next.isEmpty()) {
                 nodes.route().succeeded(node); // only new events count: a stream without any is no success
@@ -393,5 +397,10 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
     /** @see Follower#failure */
     Optional<String> failure() {
         return Optional.ofNullable(failure);
+    }
+
+    /** @see Follower#erased */
+    boolean lacksErased() {
+        return lacksErased;
     }
 }

@@ -60,4 +60,9 @@ final class HandlerSubscriber<E> implements Flow.Subscriber<E>, Follower {
     public Optional<String> failure() {
         return subscription.getNow(null) instanceof Following<?> following ? following.failure() : Optional.empty();
     }
+
+    @Override
+    public boolean erased() {
+        return subscription.getNow(null) instanceof Following<?> following && following.lacksErased();
+    }
 }

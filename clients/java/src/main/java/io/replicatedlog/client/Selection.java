@@ -12,6 +12,8 @@ record Selection(String path, boolean isStream) {
 
     static final Selection WHOLE_LOG = new Selection("/api/v1/entries?", false);
 
+    private static final String WITH_ERASED = "erased=show&";
+
     private static final Pattern NAME = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9_.~:-]{0,200}\\*");
 
@@ -23,6 +25,10 @@ record Selection(String path, boolean isStream) {
         return PREFIX.matcher(streams).matches()
                 ? new Selection(WHOLE_LOG.path + "prefix=" + streams.replace("*", "&"), false)
                 : new Selection("/api/v1/streams/" + requireName(streams) + "?", true);
+    }
+
+    Selection withErased() {
+        return path.endsWith(WITH_ERASED) || equals(WHOLE_LOG) ? this : new Selection(path + WITH_ERASED, isStream);
     }
 
     /** @throws IllegalArgumentException if the log does not accept the name of a stream */

@@ -99,6 +99,10 @@ public class Outbox {
             FeedPage all =
                     log.stream(row.stream()).readAll().toCompletableFuture().join();
             if (all.entries().stream().noneMatch(entry -> entry.message().equals(row.message()))) {
+                if (all.erased()) {
+                    throw new IllegalStateException(
+                            "The erased entries of " + row.stream() + " may include row " + row.id(), e);
+                }
                 append(new Row(row.id(), row.stream(), row.message(), all.committed()))
                         .join();
             }

@@ -58,6 +58,9 @@ public class Orders {
     }
 
     private static List<Event> events(FeedPage page) {
+        if (page.erased()) {
+            throw new IllegalStateException("Events of the order are erased, so its state is unknown");
+        }
         return page.entries().stream()
                 .map(entry -> Event.parse(entry.message()))
                 .toList();

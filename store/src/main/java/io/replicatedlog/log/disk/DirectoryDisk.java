@@ -17,8 +17,10 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -35,20 +37,23 @@ public final class DirectoryDisk implements Disk {
     private final Path directory;
     private final FileStore store;
     private final FileChannel lock;
+    private final FileAttribute<?>[] ofNewFiles;
 
     /**
      * Creates the directory if it is missing, and locks it.
      *
+     * @param ofNewFiles such as their permissions
      * @throws IOException if the directory cannot be created or written, or another process uses it; the message
      *     names the reason
      */
-    public DirectoryDisk(Path directory) throws IOException {
+    public DirectoryDisk(Path directory, FileAttribute<?>... ofNewFiles) throws IOException {
+        this.ofNewFiles = ofNewFiles.clone();
         this.directory = directory.toAbsolutePath().normalize();
         boolean made = Files.notExists(this.directory);
         Path file = this.directory.resolve(LOCK);
         explained(this.directory, () -> Files.createDirectories(this.directory));
         this.store = explained(this.directory, () -> Files.getFileStore(this.directory));
-        this.lock = explained(file, () -> FileChannel.open(file, CREATE, WRITE));
+        this.lock = explained(file, () -> FileChannel.open(file, Set.of(CREATE, WRITE), ofNewFiles));
         try {
             takeLock();
             if (made) {
@@ -88,7 +93,7 @@ public final class DirectoryDisk implements Disk {
 
     @Override
     public DiskFile open(String name) throws IOException {
-        return new ChannelFile(directory.resolve(name));
+        return new ChannelFile(directory.resolve(name), ofNewFiles);
     }
 
     @Override
@@ -107,7 +112,7 @@ public final class DirectoryDisk implements Disk {
     public void replace(String name, byte[] content) throws IOException {
         Path written = directory.resolve(name + NEW);
         explained(written, () -> Files.deleteIfExists(written));
-        try (DiskFile file = new ChannelFile(written)) {
+        try (DiskFile file = new ChannelFile(written, ofNewFiles)) {
             file.write(0, ByteBuffer.wrap(content));
             file.force();
             explained(written, () -> Files.move(written, directory.resolve(name), ATOMIC_MOVE));
@@ -186,9 +191,9 @@ public final class DirectoryDisk implements Disk {
             void on(FileChannel channel) throws IOException;
         }
 
-        ChannelFile(Path path) throws IOException {
+        ChannelFile(Path path, FileAttribute<?>... ifNew) throws IOException {
             this.path = path;
-            this.channel = explained(path, () -> FileChannel.open(path, CREATE, READ, WRITE));
+            this.channel = explained(path, () -> FileChannel.open(path, Set.of(CREATE, READ, WRITE), ifNew));
         }
 
         @Override

@@ -1,12 +1,14 @@
 package io.replicatedlog.cli.audit;
 
 import io.replicatedlog.cli.audit.Runs.Run;
+import io.replicatedlog.log.StreamName;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -25,6 +27,8 @@ public final class Comparison {
         OVERDUE,
         /** Entries were trimmed that had to be kept. */
         TRIMMED_EARLY,
+        /** Entries of chosen streams were erased that had to be kept. */
+        ERASED_EARLY,
         DIFFERS;
 
         public Verdict and(Verdict other) {
@@ -41,7 +45,7 @@ public final class Comparison {
     private final ErasureIndex unsealedErasures = new ErasureIndex();
 
     private final long end;
-    private final long keptSinceMs;
+    private final Demands demands;
     private final Consumer<String> report;
 
     /** The lowest offset that is neither compared nor trimmed. */
@@ -49,6 +53,15 @@ public final class Comparison {
 
     /** The number of the first run that may have {@link #next}. */
     private int run;
+
+    /** The index of the first leaf that is neither compared nor passed. */
+    private long leaf;
+
+    /** The number of blank records of consumers that no erasure names. */
+    private long blankCopies;
+
+    /** By each unsealed erasure, the number of entries that it has taken too early. */
+    private final Map<ErasureIndex.Found, Long> erasedEarly = new LinkedHashMap<>();
 
     private long matches;
     private long differences;
@@ -78,15 +91,14 @@ public final class Comparison {
     private long firstUnsealed;
     private Verdict verdict = Verdict.MATCHES;
 
-    /** @param keptSinceMs entries with this timestamp or a later one must not be trimmed */
-    public Comparison(Evidence evidence, Runs runs, SealedErasures erasures, long keptSinceMs, Consumer<String> report)
+    public Comparison(Evidence evidence, Runs runs, SealedErasures erasures, Demands demands, Consumer<String> report)
             throws IOException {
         this.writers = new WriterRanges(evidence);
         this.erasures = erasures;
         this.tree = evidence.tree();
-        this.runs = runs.current();
+        this.runs = runs.current(tree);
         this.end = runs.end();
-        this.keptSinceMs = keptSinceMs;
+        this.demands = demands;
         this.report = report;
     }
 
@@ -111,10 +123,13 @@ public final class Comparison {
     /** Notes an entry of the copy ahead of its turn. An erasure that contradicts its leaf explains no erased entry. */
     public void noteErasure(Leaf found) {
         if (found.isErasure()
+                && demands.streams().has(found)
                 && runs.stream()
-                        .filter(part -> part.offset() <= found.offset() && found.offset() < part.end())
-                        .map(part -> part.indexOf(found.offset()))
-                        .allMatch(index -> writers.excuses(index, Leaf.parse(tree.leaf(index)), found))) {
+                        .filter(part -> part.covers(found.offset()))
+                        .map(part -> part.find(found.offset(), tree))
+                        .allMatch(index -> index.isPresent()
+                                && writers.excuses(
+                                        index.getAsLong(), Leaf.parse(tree.leaf(index.getAsLong())), found))) {
             unsealedErasures.add(found);
         }
     }
@@ -124,41 +139,71 @@ public final class Comparison {
         long until = Math.min(start, end);
         if (until > next) {
             report.accept(Words.entries(next, until) + " trimmed; not checked");
-            if (keptSinceMs < Long.MAX_VALUE) {
+            if (demands.keep().isPresent()) {
                 requireOld(next, until);
             }
             next = until;
+            while (run < runs.size() && runs.get(run).end() <= until) {
+                run++;
+            }
+            leaf = run < runs.size() ? runs.get(run).ceiling(until, tree) : leaf;
         }
     }
 
     /** Reads each leaf, because the clocks of the primaries can go back. */
     private void requireOld(long from, long until) {
         for (Run sealed : runs) {
-            for (long offset = Math.max(from, sealed.offset()); offset < Math.min(until, sealed.end()); offset++) {
-                long timestamp = Leaf.parse(tree.leaf(sealed.indexOf(offset))).timestamp();
-                if (timestamp >= keptSinceMs) {
+            long last = sealed.ceiling(until, tree);
+            for (long index = sealed.ceiling(from, tree); index < last; index++) {
+                Leaf trimmed = Leaf.parse(tree.leaf(index));
+                if (demands.mustStay(trimmed)) {
                     verdict = verdict.and(Verdict.TRIMMED_EARLY);
-                    report.accept("entry " + offset + " was trimmed too early: it is from "
-                            + Instant.ofEpochMilli(timestamp));
+                    report.accept("entry " + trimmed.offset() + " was trimmed too early: it is from "
+                            + Instant.ofEpochMilli(trimmed.timestamp()));
                     return;
                 }
             }
         }
     }
 
-    /** Compares the next entry of the copy, which is below {@link #end}. */
-    public void compare(Leaf found, String message) {
-        next = found.offset() + 1;
-        while (run < runs.size() && runs.get(run).end() <= found.offset()) {
-            run++;
+    /** Notes that the copy has no further entry to compare below this offset. A sealed entry that it has not shown is missing. */
+    public void reached(long offset) {
+        for (; run < runs.size(); run++) {
+            Run sealed = runs.get(run);
+            for (leaf = Math.max(leaf, sealed.index()); offsetOfLeaf() < offset; leaf++) {
+                Leaf passed = Leaf.parse(tree.leaf(leaf));
+                if (demands.streams().has(passed)) {
+                    entryDiffers(passed, "was sealed in " + passed.stream() + ", and is missing there");
+                }
+            }
+            if (offset < sealed.end()) {
+                break;
+            }
         }
+        next = Math.max(next, offset);
+    }
+
+    /** The offset of the next leaf of the present run; the highest number at its end. */
+    private long offsetOfLeaf() {
+        Run sealed = runs.get(run);
+        return leaf < sealed.index() + sealed.count() ? Leaf.offsetOf(tree.leaf(leaf)) : Long.MAX_VALUE;
+    }
+
+    /** Compares the next entry of the copy that the auditor has chosen, which is below {@link #end}. */
+    public void compare(Leaf found, String message) {
+        reached(found.offset());
+        next = found.offset() + 1;
         if (run == runs.size() || found.offset() < runs.get(run).offset()) {
             if (unsealed++ == 0) {
                 firstUnsealed = found.offset();
             }
             return;
         }
-        long index = runs.get(run).indexOf(found.offset());
+        if (offsetOfLeaf() != found.offset()) {
+            entryDiffers(found, "is in " + found.stream() + ", and was not there when that offset was sealed");
+            return;
+        }
+        long index = leaf++;
         byte[] sealed = tree.leaf(index);
         // An invalid name could imitate the line of another leaf.
         if (!found.isErased()
@@ -199,10 +244,18 @@ public final class Comparison {
             erased++;
             return;
         }
-        OptionalLong erasure = unsealedErasures.find(found);
+        Optional<ErasureIndex.Found> erasure = unsealedErasures.find(found);
         if (erasure.isPresent()) {
             erasedUnsealed++;
-            unsealedErasure = Math.max(unsealedErasure, erasure.getAsLong());
+            unsealedErasure = Math.max(unsealedErasure, erasure.get().offset());
+            if (demands.isEarly(found, erasure.get())) {
+                verdict = verdict.and(Verdict.ERASED_EARLY);
+                erasedEarly.merge(erasure.get(), 1L, Long::sum);
+            }
+        } else if (demands.streams().isWholeLog()
+                && found.stream().startsWith(StreamName.FAILED)
+                && erasures.hasOneAfter(found.offset())) {
+            blankCopies++; // copy and restore blank the records that the log had trimmed before it could erase them
         } else {
             entryDiffers(found, "is blank, but no sealed erasure selects it");
         }
@@ -210,8 +263,8 @@ public final class Comparison {
 
     /** The evidence has no hash for this message. A restore would erase it, and so would a node that catches up. */
     private void compareUnerased(Leaf found) {
-        OptionalLong erasure = erasures.find(found);
-        if (erasure.isPresent() && erasure.getAsLong() >= copyEnd) {
+        Optional<ErasureIndex.Found> erasure = erasures.find(found);
+        if (erasure.isPresent() && erasure.get().offset() >= copyEnd) {
             neverSealed++;
         } else if (erasure.isPresent() && isBackup) {
             matches++;
@@ -258,10 +311,11 @@ public final class Comparison {
      * Reports the entries after the last sealed one.
      *
      * @param from the first of them that the copy has; at least {@link #end}
-     * @param oldest the time of the entry at {@code from}; empty if there is none
+     * @param count the number of those that the auditor has chosen
+     * @param oldest the time of the first of these; empty if there is none
      * @param isOverdue tests the time of an entry; empty if entries may wait for ever
      */
-    public void unsealed(long from, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
+    public void unsealed(long from, long count, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
         if (isOverdue
                 .filter(test -> from > end || oldest.filter(test).isPresent())
                 .isPresent()) {
@@ -270,7 +324,7 @@ public final class Comparison {
         if (from > end) {
             report.accept(Words.entries(end, from) + " trimmed before any seal");
         }
-        report.accept(Words.count(Math.max(0, copyEnd - from), "entry is", "entries are") + " unsealed"
+        report.accept(Words.count(count, "entry is", "entries are") + " unsealed"
                 + oldest.map(time -> ", since " + time).orElse(""));
     }
 
@@ -290,6 +344,11 @@ public final class Comparison {
      * backup may be older than the trim.
      */
     public void finish() {
+        erasedEarly.forEach((erasure, count) -> report.accept(Words.erasedEarly(count, erasure)));
+        if (blankCopies > 0) {
+            report.accept(Words.count(blankCopies, "failed record of a consumer is", "failed records of consumers are")
+                    + " blank, as after an erasure of the copied entry; not checked");
+        }
         if (erasedUnsealed > 0) {
             cannotTell(Words.count(erasedUnsealed, "entry is", "entries are") + " erased, but the erasure at offset "
                     + unsealedErasure + " is not sealed yet; run audit seal, and verify again");

@@ -5,36 +5,52 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Finds an erasure that selects an entry, in logarithmic time. Not thread-safe. */
+/** Finds the first erasure that selects an entry, in logarithmic time. Not thread-safe. */
 final class ErasureIndex {
 
-    /** The offset of the first erasure with each selection. */
-    private final NavigableMap<Erasure, Long> offsets =
+    /** The place and the time of an erasure. */
+    record Found(long offset, long timestamp) {}
+
+    /** Only erasures that reach further than all earlier ones of their streams. */
+    private final NavigableMap<Erasure, Found> first =
             new TreeMap<>(Comparator.comparing(Erasure::streams).thenComparingLong(Erasure::before));
 
     private final BitSet prefixLengths = new BitSet();
 
+    /** Takes erasures in the order of the log. */
     void add(Leaf erasure) {
-        erasure.selection().ifPresent(selection -> {
-            offsets.merge(selection, erasure.offset(), Math::min);
+        erasure.selection().filter(selection -> ceiling(selection).isEmpty()).ifPresent(selection -> {
+            first.put(selection, new Found(erasure.offset(), erasure.timestamp()));
             selection.prefix().ifPresent(prefix -> prefixLengths.set(prefix.length()));
         });
     }
 
-    /** Returns the offset of an erasure that selects the entry, and prefers early ones. */
-    OptionalLong find(Leaf entry) {
+    /** The first erasure of the same streams that reaches at least as far, or that of the same entry. */
+    private Optional<Found> ceiling(Erasure wanted) {
+        return Optional.ofNullable(first.ceilingEntry(wanted))
+                .filter(next -> wanted.isOfOneEntry()
+                        ? next.getKey().equals(wanted)
+                        : next.getKey().streams().equals(wanted.streams()))
+                .map(Map.Entry::getValue);
+    }
+
+    boolean isEmpty() {
+        return first.isEmpty();
+    }
+
+    Optional<Found> find(Leaf entry) {
         String stream = entry.stream();
         Stream<String> prefixes = prefixLengths.stream()
                 .takeWhile(length -> length <= stream.length())
                 .mapToObj(length -> stream.substring(0, length) + '*');
         return Stream.concat(Stream.of("", stream), prefixes)
-                .map(streams -> offsets.ceilingEntry(new Erasure(streams, entry.offset() + 1)))
-                .filter(next -> next != null && next.getKey().selects(entry.offset(), stream))
-                .mapToLong(Map.Entry::getValue)
-                .min();
+                .map(streams -> new Erasure(streams, entry.offset() + 1))
+                .filter(least -> least.selects(entry.offset(), stream))
+                .flatMap(least -> ceiling(least).stream())
+                .min(Comparator.comparingLong(Found::offset));
     }
 }

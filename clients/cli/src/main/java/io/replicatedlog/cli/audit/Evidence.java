@@ -65,6 +65,12 @@ public final class Evidence {
      * @param keyFile a new file: a key that signed two trees would contradict itself
      */
     public static VerifierKey create(Path directory, Path keyFile, String origin) throws IOException {
+        return create(directory, keyFile, origin, ChosenStreams.WHOLE_LOG);
+    }
+
+    /** As the other form, for some streams. */
+    public static VerifierKey create(Path directory, Path keyFile, String origin, ChosenStreams streams)
+            throws IOException {
         if (Files.exists(keyFile, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(keyFile + " exists; name a new file for the key");
         }
@@ -74,7 +80,7 @@ public final class Evidence {
         }
         SignerKey key = SignerKey.generate(origin);
         key.save(keyFile);
-        Checkpoint empty = Checkpoint.sign(0, Merkle.root(List.of()), key);
+        Checkpoint empty = Checkpoint.sign(0, Merkle.root(List.of()), Checkpoint.extension(streams, new Runs()), key);
         FileSteps steps = new FileSteps();
         try (DurableFiles files = new DurableFiles(directory, steps)) {
             files.put(VERIFIER, (key.verifier() + "\n").getBytes(UTF_8));
@@ -109,6 +115,10 @@ public final class Evidence {
         return verifier.label();
     }
 
+    public ChosenStreams streams() {
+        return checkpoint.streams();
+    }
+
     /** The number of leaves. */
     public long size() {
         return checkpoint.size();
@@ -120,15 +130,18 @@ public final class Evidence {
      * @param progress receives the number of checked leaves
      */
     public Runs checkAll(LongConsumer progress) {
-        Runs runs = new Runs();
+        boolean isWholeLog = streams().isWholeLog();
+        Runs runs = isWholeLog ? new Runs() : checkpoint.runs();
         for (long index = 0; index < size(); index++) {
             if (index % Tile.FULL == 0) {
                 progress.accept(index);
             }
             byte[] leaf = tree.leaf(index);
-            runs.add(Leaf.offsetOf(leaf));
+            if (isWholeLog) {
+                runs.add(Leaf.offsetOf(leaf));
+            }
             if (Leaf.isErasure(leaf)) {
-                runs.markErasure();
+                runs.markErasure(index);
             }
         }
         return runs;
@@ -136,6 +149,9 @@ public final class Evidence {
 
     /** The runs from their file. Reads all leaves instead if the file is missing or does not lead to the last leaf. */
     Runs runs() throws IOException {
+        if (!streams().isWholeLog()) {
+            return checkpoint.runs();
+        }
         if (size() == 0) {
             return new Runs();
         }
@@ -156,14 +172,25 @@ public final class Evidence {
 
     /** The index of the newest leaf with this offset; empty if the offset was never sealed. */
     public OptionalLong indexOf(long offset) throws IOException {
-        OptionalLong index = runs().indexOf(offset);
+        OptionalLong index = runs().indexOf(offset, tree);
         boolean isWrong = index.isPresent() && Leaf.offsetOf(tree.leaf(index.getAsLong())) != offset;
-        return isWrong ? checkAll(checked -> {}).indexOf(offset) : index;
+        return isWrong ? checkAll(checked -> {}).indexOf(offset, tree) : index;
     }
 
     /** The newest leaf with this offset. */
     Optional<Leaf> leafAt(long offset) throws IOException {
         return indexOf(offset).stream().mapToObj(tree::leaf).map(Leaf::parse).findFirst();
+    }
+
+    /** The leaf by which a seal recognizes the log below an offset: that of the entry before, or the last one of the chosen streams. */
+    Optional<Leaf> leafBefore(long offset) throws IOException {
+        if (streams().isWholeLog()) {
+            return leafAt(offset - 1);
+        }
+        return runs().current(tree).stream()
+                .filter(run -> run.ceiling(offset, tree) > run.index())
+                .reduce((earlier, later) -> later)
+                .map(run -> leaf(run.ceiling(offset, tree) - 1));
     }
 
     public Leaf leaf(long index) {

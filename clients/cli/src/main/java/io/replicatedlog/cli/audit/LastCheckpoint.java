@@ -71,14 +71,15 @@ public final class LastCheckpoint {
         }
         Checkpoint last = Checkpoint.open(
                 SavedText.read(file.get()) + "\n", key, file.get().toString());
-        if (!continues(evidence, last)) {
+        boolean isOlder = present.size() < last.size() || present.runs().isOlderThan(last.runs());
+        if (isOlder || !continues(evidence, last)) {
             throw new EvidenceException(directory.resolve(Evidence.CHECKPOINT)
-                    + (present.size() < last.size() ? " is older than" : " does not continue")
+                    + (isOlder ? " is older than" : " does not continue")
                     + " the last checkpoint of this key: it has " + Words.count(present.size(), "entry", "entries")
                     + ", and " + file.get() + " has " + Words.count(last.size())
                     + ". Nothing was signed; copy that file over the checkpoint, and run audit verify");
         }
-        if (present.size() > last.size()) {
+        if (present.size() > last.size() || last.runs().isOlderThan(present.runs())) {
             store(present);
         }
     }

@@ -9,29 +9,60 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Maps offsets to leaves. A <em>run</em> is a sequence of leaves with consecutive offsets. After an accepted gap, a new run
  * starts at a higher offset. After an accepted replacement, a new run starts at an offset that was sealed before, and
- * <em>supersedes</em> all earlier leaves from that offset on. The signed leaves alone determine the runs. Not thread-safe.
+ * <em>supersedes</em> all earlier leaves from that offset on. The signed leaves alone determine the runs.
+ *
+ * <p>In evidence of chosen streams, a run is a range of offsets that a seal has examined, with a leaf for some of them. Leaves cannot show
+ * such a range, so the checkpoint has the runs. Not thread-safe.
  */
 public final class Runs {
 
     private static final Pattern LINE = Pattern.compile("leaf ([0-9]{1,18}) offset ([0-9]{1,18})");
 
-    /** @param index of the first leaf, which has {@code offset} */
-    record Run(long index, long offset, long count) {
+    private static final Pattern SIGNED_LINE =
+            Pattern.compile("(?m)^leaf ([0-9]{1,18}) offsets ([0-9]{1,18}) ([0-9]{1,18})$");
 
-        long end() {
-            return offset + count;
+    /** The {@code count} leaves from {@code index} on, for the offsets in {@code [offset, end)}. */
+    record Run(long index, long offset, long count, long end) {
+
+        boolean covers(long someOffset) {
+            return someOffset >= offset && someOffset < end;
         }
 
-        long indexOf(long someOffset) {
-            return index + someOffset - offset;
+        /** The index of the first leaf with this offset or a higher one; the index behind this run if it has none. */
+        long ceiling(long someOffset, TiledTree tree) {
+            if (count == end - offset || !covers(someOffset)) {
+                return someOffset >= end ? index + count : index + Math.max(0, someOffset - offset);
+            }
+            long low = index;
+            for (long high = index + count; low < high; ) {
+                long middle = (low + high) >>> 1;
+                if (Leaf.offsetOf(tree.leaf(middle)) < someOffset) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            return low;
+        }
+
+        /** The index of the leaf with this offset. */
+        OptionalLong find(long someOffset, TiledTree tree) {
+            long found = ceiling(someOffset, tree);
+            boolean isThere = covers(someOffset)
+                    && (count == end - offset
+                            || found < index + count && Leaf.offsetOf(tree.leaf(found)) == someOffset);
+            return isThere ? OptionalLong.of(found) : OptionalLong.empty();
         }
     }
 
-    private record Start(long index, long offset) {}
+    /** @param previousEnd of the run before this one */
+    private record Start(long index, long offset, long previousEnd) {}
 
     private final List<Start> starts = new ArrayList<>();
     private final NavigableSet<Long> erasures = new TreeSet<>();
@@ -40,16 +71,21 @@ public final class Runs {
 
     /** Notes the offset of the next leaf. */
     void add(long offset) {
-        if (size == 0 || offset != end) {
-            starts.add(new Start(size, offset));
-        }
-        size++;
-        end = offset + 1;
+        add(offset, offset + 1, 1);
     }
 
-    /** Notes that the last added leaf is an erasure. */
-    void markErasure() {
-        erasures.add(size - 1);
+    /** Notes that the next leaves are all those for {@code [from, until)}. */
+    void add(long from, long until, long leaves) {
+        if (starts.isEmpty() || from != end) {
+            starts.add(new Start(size, from, end));
+        }
+        size += leaves;
+        end = until;
+    }
+
+    /** Notes that a leaf is an erasure. */
+    void markErasure(long index) {
+        erasures.add(index);
     }
 
     /** The indexes of the marked leaves. The {@link #text} does not have them. */
@@ -57,30 +93,31 @@ public final class Runs {
         return erasures;
     }
 
-    /** The offset after that of the last leaf; 0 without leaves. */
+    /** The end of the last run; 0 without one. */
     public long end() {
         return end;
     }
 
     /** The index of the newest leaf with this offset. */
-    public OptionalLong indexOf(long offset) {
+    OptionalLong indexOf(long offset, TiledTree tree) {
         for (int i = starts.size() - 1; i >= 0; i--) {
             Run run = run(i);
-            if (offset >= run.offset() && offset < run.end()) {
-                return OptionalLong.of(run.indexOf(offset));
+            if (run.covers(offset)) {
+                return run.find(offset, tree);
             }
         }
         return OptionalLong.empty();
     }
 
     /** The parts of the runs that are not superseded, in the order of their offsets. */
-    List<Run> current() {
+    List<Run> current(TiledTree tree) {
         List<Run> current = new ArrayList<>();
         long limit = end;
         for (int i = starts.size() - 1; i >= 0; i--) {
             Run run = run(i);
             if (run.offset() < limit) {
-                current.add(new Run(run.index(), run.offset(), Math.min(run.end(), limit) - run.offset()));
+                current.add(new Run(
+                        run.index(), run.offset(), run.ceiling(limit, tree) - run.index(), Math.min(run.end(), limit)));
                 limit = run.offset();
             }
         }
@@ -107,8 +144,32 @@ public final class Runs {
 
     private Run run(int number) {
         Start start = starts.get(number);
-        long next = number + 1 < starts.size() ? starts.get(number + 1).index() : size;
-        return new Run(start.index(), start.offset(), next - start.index());
+        Start next = number + 1 < starts.size() ? starts.get(number + 1) : new Start(size, end, end);
+        return new Run(start.index(), start.offset(), next.index() - start.index(), next.previousEnd());
+    }
+
+    /** Returns whether later seals have extended these runs to the other ones. */
+    boolean isOlderThan(Runs other) {
+        return starts.size() == other.starts.size() ? end < other.end : starts.size() < other.starts.size();
+    }
+
+    /** A line for each run, for the checkpoint. */
+    String signedText() {
+        return IntStream.range(0, starts.size())
+                .mapToObj(this::run)
+                .map(run -> "leaf " + run.index() + " offsets " + run.offset() + " " + run.end() + "\n")
+                .collect(Collectors.joining());
+    }
+
+    /** Reads the lines of a {@link #signedText}, and ignores others. */
+    static Runs parseSigned(String text, long size) {
+        Runs runs = new Runs();
+        SIGNED_LINE.matcher(text).results().forEach(line -> {
+            runs.starts.add(new Start(Long.parseLong(line.group(1)), Long.parseLong(line.group(2)), runs.end));
+            runs.end = Long.parseLong(line.group(3));
+        });
+        runs.size = size;
+        return runs;
     }
 
     /** A line for the start of each run. */
@@ -134,7 +195,8 @@ public final class Runs {
             }
             previous = index;
             if (index < size) {
-                Start start = new Start(index, Long.parseLong(parts.group(2)));
+                Start start = new Start(
+                        index, Long.parseLong(parts.group(2)), runs.starts.isEmpty() ? 0 : runs.end - (size - index));
                 runs.starts.add(start);
                 runs.size = size;
                 runs.end = start.offset() + size - index;

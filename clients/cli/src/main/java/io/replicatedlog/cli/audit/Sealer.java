@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -90,7 +91,7 @@ public final class Sealer implements Closeable {
         return tiles.size();
     }
 
-    /** The offset after that of the last added leaf. */
+    /** The offset from which the next entries are sealed. */
     public long end() {
         return runs.end();
     }
@@ -98,6 +99,15 @@ public final class Sealer implements Closeable {
     /** The newest committed leaf with this offset. */
     public Optional<Leaf> leafAt(long offset) throws IOException {
         return evidence.leafAt(offset);
+    }
+
+    /** @see Evidence#leafBefore */
+    public Optional<Leaf> leafBefore(long offset) throws IOException {
+        return evidence.leafBefore(offset);
+    }
+
+    public ChosenStreams streams() {
+        return evidence.streams();
     }
 
     /** Returns whether an entry is what the newest committed leaf with its offset has sealed, or its erased remainder. */
@@ -125,14 +135,25 @@ public final class Sealer implements Closeable {
         logId = id;
     }
 
+    /** Adds the next entry of the whole log. */
     public void add(Leaf leaf) {
+        add(leaf.offset(), leaf.offset() + 1, List.of(leaf));
+    }
+
+    /** @param leaves of all entries in {@code [from, end)} that this evidence is for */
+    public void add(long from, long end, List<Leaf> leaves) {
+        leaves.forEach(Sealer::requireValid);
+        leaves.forEach(leaf -> append(leaf, true));
+        runs.add(from, end, leaves.size());
+    }
+
+    private static void requireValid(Leaf leaf) {
         if (!leaf.hasValidStream()) {
             throw new EvidenceException("Entry " + leaf.offset() + " has an invalid name of a stream");
         }
         if (!leaf.hasValidWriter()) {
             throw new EvidenceException("Entry " + leaf.offset() + " has an invalid name of a writer");
         }
-        append(leaf, true);
     }
 
     /** Adds the newest committed leaf with this offset again. @return false if there is none */
@@ -140,6 +161,7 @@ public final class Sealer implements Closeable {
         Optional<Leaf> leaf = leafAt(offset);
         if (leaf.isPresent()) {
             append(leaf.get(), writers.has(evidence.indexOf(offset).orElseThrow()));
+            runs.add(offset);
         }
         return leaf.isPresent();
     }
@@ -149,7 +171,6 @@ public final class Sealer implements Closeable {
             writers.add(tiles.size());
         }
         tiles.add(leaf.bytes());
-        runs.add(leaf.offset());
     }
 
     /**
@@ -158,17 +179,22 @@ public final class Sealer implements Closeable {
      */
     public void commit() throws IOException {
         byte[] root = tiles.finish();
-        putIfChanged(Evidence.RUNS, runs.text());
+        String extension = Checkpoint.extension(streams(), runs);
+        if (streams().isWholeLog()) {
+            putIfChanged(Evidence.RUNS, runs.text());
+        }
         putIfChanged(WriterRanges.FILE, writers.text());
         if (evidence.note(LOG_ID).isBlank()) {
             putIfChanged(LOG_ID, logId + "\n");
         }
         files.force();
-        if (tiles.size() > size()) {
+        if (tiles.size() > size()
+                || !streams().isWholeLog()
+                        && !extension.equals(evidence.checkpoint().extension())) {
             requireExtension(tiles.size(), root);
             files.put(
                     Evidence.CHECKPOINT,
-                    Checkpoint.sign(tiles.size(), root, key).note().getBytes(UTF_8));
+                    Checkpoint.sign(tiles.size(), root, extension, key).note().getBytes(UTF_8));
             files.force();
             evidence = new Evidence(directory, key.verifier());
             last.store(evidence.checkpoint());

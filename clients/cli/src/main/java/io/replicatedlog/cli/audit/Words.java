@@ -1,5 +1,6 @@
 package io.replicatedlog.cli.audit;
 
+import java.time.Instant;
 import java.util.Locale;
 
 /** Numbers of entries in reports, the same in every locale. */
@@ -29,5 +30,10 @@ public final class Words {
                         ? "entry " + (selection.before() - 1)
                         : selection.streams() + " before offset " + selection.before())
                 .orElse("nothing");
+    }
+
+    static String erasedEarly(long count, ErasureIndex.Found erasure) {
+        return count(count, "entry was", "entries were") + " erased too early, by erasure " + erasure.offset() + " at "
+                + Instant.ofEpochMilli(erasure.timestamp());
     }
 }

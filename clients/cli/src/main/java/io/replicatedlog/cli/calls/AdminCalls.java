@@ -48,9 +48,10 @@ public final class AdminCalls {
 
     public static final String NOTHING_TO_ERASE = "urn:replicated-log:problem:nothing-to-erase";
 
+    public static final String CANNOT_ERASE = "urn:replicated-log:problem:cannot-erase";
+
     /** Conflicts that must not be repeated: a later attempt could erase entries that did not exist at the first one. */
-    private static final List<String> FINAL_CONFLICTS =
-            List.of(NOTHING_TO_ERASE, "urn:replicated-log:problem:cannot-erase");
+    private static final List<String> FINAL_CONFLICTS = List.of(NOTHING_TO_ERASE, CANNOT_ERASE);
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
@@ -103,6 +104,11 @@ public final class AdminCalls {
 
     public CompletableFuture<Answer> get(String node, String path) {
         return send(node, "GET", path, "", connection.timeout(STATE_TIMEOUT_SECONDS));
+    }
+
+    /** Sends one request that changes nothing. */
+    public CompletableFuture<Answer> post(String node, String path, String body) {
+        return send(node, "POST", path, body, connection.timeout());
     }
 
     /** Asks all given nodes for their states at once. Returns as soon as one answer is enough, with that answer alone. */

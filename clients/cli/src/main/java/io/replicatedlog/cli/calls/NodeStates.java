@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** Collects the facts that only each node itself knows: its version and its files. Thread-safe. */
+/** Collects the facts that only each node itself knows: its version, its protection and its files. Thread-safe. */
 public final class NodeStates {
 
     /** By the node's own URL. */
@@ -25,7 +25,7 @@ public final class NodeStates {
                 .toList();
     }
 
-    static List<String> texts(JsonObject object, String name) {
+    public static List<String> texts(JsonObject object, String name) {
         return object.get(name) instanceof JsonArray array ? array.getValuesAs(JsonString::getString) : List.of();
     }
 
@@ -62,6 +62,12 @@ public final class NodeStates {
     /** Empty if the node has not answered. Releases before 0.4.0 do not name their version. */
     public Optional<String> version(String url) {
         return Optional.ofNullable(states.get(url)).map(state -> state.body().getString("version", "<0.4.0"));
+    }
+
+    /** Returns whether any node that has answered protects streams. */
+    public boolean hasProtection() {
+        return states.values().stream()
+                .anyMatch(state -> !texts(state.body(), "protect").isEmpty());
     }
 
     /** The storage of each node that has answered and can erase, in the order of the URLs. */

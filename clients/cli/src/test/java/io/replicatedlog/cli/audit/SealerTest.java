@@ -182,6 +182,7 @@ class SealerTest {
     @Test
     void shouldMapOffsetsToLeavesAfterRandomGapsAndReplacements() {
         Random random = new Random(Long.getLong("seed", 1));
+        TiledTree unread = null; // runs with a leaf for each offset need no tree
         for (int round = 0; round < 200; round++) {
             Runs runs = new Runs();
             TreeMap<Long, Long> newest = new TreeMap<>();
@@ -195,9 +196,10 @@ class SealerTest {
             }
 
             for (Runs same : List.of(runs, Runs.parse(runs.text(), 40).orElseThrow())) {
-                assertThat(indexes(same.current())).isEqualTo(current);
+                assertThat(indexes(same.current(unread))).isEqualTo(current);
                 LongStream.range(0, 100)
-                        .forEach(offset -> assertThat(same.indexOf(offset).orElse(-1))
+                        .forEach(offset -> assertThat(
+                                        same.indexOf(offset, unread).orElse(-1))
                                 .isEqualTo(newest.getOrDefault(offset, -1L)));
             }
         }
@@ -205,8 +207,8 @@ class SealerTest {
 
     private static TreeMap<Long, Long> indexes(List<Run> runs) {
         TreeMap<Long, Long> indexes = new TreeMap<>();
-        runs.forEach(run ->
-                LongStream.range(run.offset(), run.end()).forEach(offset -> indexes.put(offset, run.indexOf(offset))));
+        runs.forEach(run -> LongStream.range(run.offset(), run.end())
+                .forEach(offset -> indexes.put(offset, run.index() + offset - run.offset())));
         return indexes;
     }
 }

@@ -76,12 +76,13 @@ public final class Consumers {
             }
             Assignment assignment = new Assignment(name, stored.streams());
             Setbacks setbacks = stored.setbacks();
+            long records =
+                    records(assignment, last, setbacks.retried(), MAX_COUNTED).count();
+            boolean isExact = records >= setbacks.failed()
+                    || records < MAX_COUNTED && areErased(assignment, last, setbacks.retried());
             return Optional.of(new ConsumerReport(
                     status(assignment, stored, entry.logId()),
-                    Math.max(
-                            setbacks.failed(),
-                            records(assignment, last, setbacks.retried(), MAX_COUNTED)
-                                    .count()),
+                    isExact ? records : setbacks.failed(),
                     setbacks.retryUntil() > 0,
                     Optional.empty()));
         } catch (IllegalArgumentException e) {
@@ -156,6 +157,20 @@ public final class Consumers {
         return found;
     }
 
+    /** Returns whether records from an offset on are erased, and none is trimmed. The position may still count them. */
+    private boolean areErased(Assignment assignment, FeedPage last, long from) {
+        try {
+            FeedPage page = null;
+            while (page == null || !page.erased() && page.next().offset() < last.committed()) {
+                Bookmark next = page == null ? new Bookmark(last.next().logId(), from) : page.next();
+                page = await(log.feed(assignment.failedStream()).read(next, PAGE_ENTRIES, Level.LINEARIZABLE));
+            }
+            return page.erased();
+        } catch (RefusedException e) { // the records are trimmed, or the token cannot read them
+            return false;
+        }
+    }
+
     /**
      * Moves a consumer's position, backwards or forwards, and raises its {@linkplain Delivery#generation generation}.
      * An active instance stays active, and continues at the new position.
@@ -223,10 +238,11 @@ public final class Consumers {
         return change(name, (last, old) -> {
                     StoredPosition stored = required(name, old, "");
                     Assignment assignment = new Assignment(name, stored.streams());
-                    return retrying(
-                            stored,
-                            records(assignment, last, stored.setbacks().retried(), Long.MAX_VALUE),
-                            last.start());
+                    Setbacks setbacks = stored.setbacks();
+                    Records records = records(assignment, last, setbacks.retried(), Long.MAX_VALUE);
+                    boolean isNoLoss =
+                            records.count() < setbacks.failed() && areErased(assignment, last, setbacks.retried());
+                    return retrying(stored, records, isNoLoss ? 0 : last.start());
                 })
                 .setbacks()
                 .failed();

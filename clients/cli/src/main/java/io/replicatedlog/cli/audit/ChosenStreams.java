@@ -1,0 +1,58 @@
+package io.replicatedlog.cli.audit;
+
+import io.replicatedlog.log.StreamName;
+import java.util.List;
+
+/**
+ * The entries that evidence has, or that a verification checks: those of some streams, and the erasures that may select them.
+ *
+ * @param patterns names, and prefixes with {@code *}, of which none includes another; empty for the whole log
+ */
+public record ChosenStreams(List<String> patterns) {
+
+    public static final ChosenStreams WHOLE_LOG = new ChosenStreams(List.of());
+
+    /** Each pattern is a read of its own. */
+    private static final int MAX_PATTERNS = 20;
+
+    /** @throws IllegalArgumentException if a pattern is invalid, or there are too many */
+    public static ChosenStreams of(List<String> given) {
+        List<String> all = given.stream().map(String::strip).distinct().sorted().toList();
+        if (all.size() > MAX_PATTERNS || !all.stream().allMatch(StreamName::isPattern)) {
+            throw new IllegalArgumentException("--streams must have up to " + MAX_PATTERNS
+                    + " names, or prefixes with * at their end, comma-separated; a name has " + StreamName.ALLOWED);
+        }
+        return new ChosenStreams(all.stream()
+                .filter(one -> all.stream().noneMatch(other -> !other.equals(one) && StreamName.includes(other, one)))
+                .toList());
+    }
+
+    public boolean isWholeLog() {
+        return patterns.isEmpty();
+    }
+
+    /** @param streams a name, or a prefix with {@code *} */
+    public boolean includes(String streams) {
+        for (String pattern : patterns) {
+            if (StreamName.includes(pattern, streams)) {
+                return true;
+            }
+        }
+        return isWholeLog();
+    }
+
+    /** An erasure of one offset names no stream, so each of them counts. */
+    public boolean has(Leaf leaf) {
+        return includes(leaf.stream())
+                || leaf.selection()
+                        .filter(erasure -> erasure.isOfOneEntry()
+                                || patterns.stream()
+                                        .anyMatch(pattern -> StreamName.overlap(pattern, erasure.streams())))
+                        .isPresent();
+    }
+
+    @Override
+    public String toString() {
+        return String.join(",", patterns);
+    }
+}

@@ -1,0 +1,48 @@
+package io.replicatedlog.cli.entries;
+
+import io.replicatedlog.backup.Range;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.OptionalLong;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options that select a part of a backup. */
+public final class RangeOptions {
+
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec command;
+
+    @Option(names = "--from", paramLabel = "OFFSET", description = "The first entry.")
+    Long from;
+
+    @Option(
+            names = "--until",
+            paramLabel = "OFFSET|TIME",
+            description = "End before this offset or time, and so without later erasures.")
+    String until;
+
+    public Range range() {
+        OptionalLong first = from == null ? OptionalLong.empty() : OptionalLong.of(from);
+        if (until == null) {
+            return new Range(first, OptionalLong.empty(), OptionalLong.empty());
+        }
+        return until.matches("[0-9]{1,18}")
+                ? new Range(first, OptionalLong.of(Long.parseLong(until)), OptionalLong.empty())
+                : new Range(first, OptionalLong.empty(), OptionalLong.of(untilMs()));
+    }
+
+    private long untilMs() {
+        try {
+            return OffsetDateTime.parse(until).toInstant().toEpochMilli();
+        } catch (DateTimeParseException | ArithmeticException e) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "--until must be an offset, or a time such as 2026-12-24T18:00:00Z, with its zone; not '" + until
+                            + "'",
+                    e);
+        }
+    }
+}

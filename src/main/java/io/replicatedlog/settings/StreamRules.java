@@ -1,0 +1,188 @@
+package io.replicatedlog.settings;
+
+import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.StreamName;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The protected streams and the rules of expiry. A stream expires by the most specific rule that covers it, unless that rule is wider than
+ * a protection of the stream. An erasure has no exceptions, so a rule with exceptions is divided into narrower <em>selections</em>.
+ * Immutable.
+ */
+public final class StreamRules {
+
+    private static final String PROTECT = "replicatedlog.protect";
+    private static final String EXPIRE = "replicatedlog.expire";
+
+    /** In the order of their text. */
+    private final List<String> protect;
+
+    /** The streams that each rule leaves out. A rule comes before every wider one. */
+    private final Map<Expire, List<String>> exceptions = new LinkedHashMap<>();
+
+    /**
+     * A rule that erases old entries.
+     *
+     * @param streams a name, or a prefix with {@code *}
+     * @param age as the operator wrote it, such as {@code 90d}
+     */
+    public record Expire(String streams, String age, long ageMs) {}
+
+    private StreamRules(List<String> protect, List<Expire> expire) {
+        this.protect = protect.stream().distinct().sorted().toList();
+        expire.stream()
+                .sorted(Comparator.comparing((Expire rule) -> rule.streams().endsWith("*"))
+                        .thenComparing(rule -> -rule.streams().length())
+                        .thenComparing(Expire::streams)
+                        .thenComparing(Expire::ageMs))
+                .filter(rule -> exceptions.keySet().stream()
+                        .noneMatch(known -> known.streams().equals(rule.streams())))
+                .forEachOrdered(rule -> exceptions.put(
+                        rule,
+                        Stream.concat(protect.stream(), expire.stream().map(Expire::streams))
+                                .filter(other ->
+                                        !other.equals(rule.streams()) && StreamName.includes(rule.streams(), other))
+                                .toList()));
+    }
+
+    /** @throws ConfigurationException if a rule is invalid */
+    public static StreamRules read(Function<String, Optional<String>> settings) {
+        return new StreamRules(
+                items(settings.apply(PROTECT)).map(StreamRules::protection).toList(),
+                items(settings.apply(EXPIRE)).map(StreamRules::expiry).toList());
+    }
+
+    private static Stream<String> items(Optional<String> list) {
+        return Stream.of(list.orElse("").split(",")).map(String::strip).filter(item -> !item.isEmpty());
+    }
+
+    private static String protection(String pattern) {
+        if (!StreamName.isPattern(pattern)) {
+            throw new ConfigurationException(
+                    PROTECT,
+                    pattern,
+                    "STREAM or PREFIX*, comma-separated, such as audit-*,ledger; a name has " + StreamName.ALLOWED);
+        }
+        if (pattern.startsWith(StreamName.FAILED)) {
+            throw new ConfigurationException(
+                    PROTECT,
+                    pattern,
+                    "streams other than failed:…, whose records are erased with the entries that they copy");
+        }
+        return pattern;
+    }
+
+    private static Expire expiry(String text) {
+        String[] parts = text.split("\\s*=\\s*", 2);
+        Optional<Duration> age =
+                parts.length == 2 && parts[1].matches("[1-9][0-9]{0,5}.") ? Ages.parse(parts[1]) : Optional.empty();
+        if (age.isEmpty() || !Erasure.isSelection(parts[0])) {
+            throw new ConfigurationException(
+                    EXPIRE,
+                    text,
+                    "STREAM=AGE or PREFIX*=AGE, comma-separated, with an age in s, m, h, d or y, such as mail-*=90d");
+        }
+        return new Expire(parts[0], parts[1], age.get().toMillis());
+    }
+
+    /** The names and prefixes of the protected streams. */
+    public List<String> protect() {
+        return protect;
+    }
+
+    public List<Expire> expire() {
+        return List.copyOf(exceptions.keySet());
+    }
+
+    /** A protection that covers some of these streams. */
+    public Optional<String> protectionIn(String streams) {
+        return protect.stream()
+                .filter(pattern -> StreamName.overlap(pattern, streams))
+                .findFirst();
+    }
+
+    /** The most specific rule that covers a stream or a selection. */
+    public Optional<Expire> ruleOf(String streams) {
+        for (Expire rule : exceptions.keySet()) {
+            if (StreamName.includes(rule.streams(), streams)) {
+                return Optional.of(rule);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The selection with which a stream expires; empty if it does not expire. */
+    public Optional<String> selectionOf(String stream) {
+        return ruleOf(stream).flatMap(rule -> {
+            List<String> leftOut = exceptions.get(rule);
+            if (leftOut.isEmpty()) {
+                return Optional.of(rule.streams());
+            }
+            return Stream.concat(
+                            IntStream.rangeClosed(rule.streams().length(), stream.length())
+                                    .mapToObj(length -> stream.substring(0, length) + '*'),
+                            Stream.of(stream))
+                    .filter(selection -> isFree(selection, leftOut))
+                    .findFirst();
+        });
+    }
+
+    /** All values of {@link #selectionOf}. */
+    public List<String> selections() {
+        List<String> all = new ArrayList<>();
+        exceptions.forEach((rule, leftOut) -> divide(rule.streams(), leftOut, all));
+        return all;
+    }
+
+    private static void divide(String selection, List<String> leftOut, List<String> all) {
+        if (isFree(selection, leftOut)) {
+            all.add(selection);
+        } else if (leftOut.stream().noneMatch(other -> StreamName.includes(other, selection))) {
+            String prefix = selection.substring(0, selection.length() - 1);
+            Stream.concat(Stream.of(prefix), IntStream.range('!', '~' + 1).mapToObj(next -> prefix + (char) next + '*'))
+                    .filter(part -> StreamName.isPattern(part) && StreamName.includes(selection, part))
+                    .forEach(part -> divide(part, leftOut, all));
+        }
+    }
+
+    private static boolean isFree(String selection, List<String> leftOut) {
+        return leftOut.stream().noneMatch(other -> StreamName.overlap(other, selection));
+    }
+
+    /** The same for the same rules, however they were written. */
+    public String expiryText() {
+        return exceptions.keySet().stream()
+                .map(rule -> rule.streams() + "=" + rule.ageMs())
+                .toList()
+                .toString();
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof StreamRules rules && protect.equals(rules.protect) && expire().equals(rules.expire());
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(protect, expire());
+    }
+
+    @Override
+    public String toString() {
+        return "protect=" + protect + ", expire="
+                + expire().stream()
+                        .map(rule -> rule.streams() + "=" + rule.age())
+                        .toList();
+    }
+}

@@ -1,0 +1,423 @@
+package io.replicatedlog.erasure;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
+
+import io.replicatedlog.Seeds;
+import io.replicatedlog.api.read.ReadServer;
+import io.replicatedlog.cli.InProcessCommand;
+import io.replicatedlog.erasure.PlainLog.Message;
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Log;
+import io.replicatedlog.log.disk.DirectoryDisk;
+import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.Predicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Random days of an operator, with a real node and the real commands in this process. After each step every read agrees with a
+ * {@link PlainLog}, no protected message is gone, and no file has a message that is called gone.
+ */
+class ErasureModelTest {
+
+    private static final int SEEDS = 12;
+    private static final int STEPS = 50;
+
+    private static final List<String> STREAMS = List.of(
+            "audit-1", "audit-debug", "a", "au-1", "mail-1", "mail-legal", "mail-legal-1", "customer-1", "customer-2");
+    private static final List<String> SELECTIONS =
+            List.of("audit-1", "audit-*", "a*", "au-*", "mail-l*", "customer-1", "customer-2", "customer-*");
+    private static final List<String> EVIDENCE = List.of("whole", "chosen");
+    private static final Pattern TEXT = Pattern.compile("<text-[0-9]+>");
+
+    @Test
+    void shouldAgreeWithThePlainLog(@TempDir Path folder) {
+        Seeds.each(SEEDS, random -> {
+            try (Days days = new Days(random, Files.createTempDirectory(folder, "days"))) {
+                days.run();
+            }
+        });
+    }
+
+    private static final class Days extends LoneNode implements AutoCloseable {
+
+        private final Random random;
+        private final Path folder;
+        private final ReadServer server = new ReadServer(() -> node);
+        private final PlainLog model = new PlainLog();
+        private final List<String> steps = new ArrayList<>();
+
+        /** The ends of the log between the steps since the last restore. */
+        private final List<Long> moments = new ArrayList<>();
+
+        private int names;
+        private String data = "data";
+        private String archive = "archive";
+        private String lastCopy;
+
+        /** The archive of the log before the last restore, its first offset, and its end. */
+        private String predecessor;
+
+        private long predecessorStart;
+        private long predecessorEnd;
+        private long archiveStart;
+        private long archiveEnd;
+
+        Days(Random random, Path folder) throws IOException {
+            this.random = random;
+            this.folder = folder;
+            settings.putAll(Map.of(
+                    "replicatedlog.protect", "audit-*",
+                    "replicatedlog.expire", "a*=10m,audit-debug=12m,mail-*=10m,mail-legal-*=10y",
+                    "replicatedlog.erase-period-ms", "100",
+                    "replicatedlog.segment-bytes", "4096"));
+        }
+
+        @Override
+        Disk disk() throws IOException {
+            return new DirectoryDisk(folder.resolve(data));
+        }
+
+        void run() throws IOException {
+            start();
+            succeed("audit init @whole --key @whole.key");
+            succeed("audit init @chosen --key @chosen.key --streams audit-*,customer-1");
+            appendSome();
+            try {
+                for (int step = 0; step < STEPS; step++) {
+                    moments.add(log().end());
+                    step();
+                    time.advance(3_000);
+                    checkReads();
+                    assertThat(textsIn(data)).as("the node's files").doesNotContainAnyElementsOf(gone());
+                }
+                copy();
+                seal();
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("after " + steps + ": " + e.getMessage(), e);
+            }
+        }
+
+        private void step() throws IOException {
+            switch (random.nextInt(24)) {
+                case 0, 1, 2, 3 -> setAside();
+                case 4, 5, 6 -> eraseStreams();
+                case 7 -> eraseEntry();
+                case 8 -> expire();
+                case 9, 10 -> trim();
+                case 11 -> backUp();
+                case 12, 13 -> copy();
+                case 14 -> restore();
+                case 15 -> goBack();
+                case 16 -> seal();
+                case 17 -> restart();
+                default -> appendSome();
+            }
+        }
+
+        private void appendSome() {
+            steps.add("append");
+            List<String> streams = Stream.generate(() -> any(STREAMS))
+                    .limit(1 + random.nextInt(3))
+                    .toList();
+            long first = log().end();
+            List<String> texts = new ArrayList<>();
+            for (String stream : streams) {
+                texts.add("<text-" + ++names + ">");
+                model.messages.add(new Message(first + texts.size() - 1, stream, "<text-" + names + ">", null));
+            }
+            append("key-" + first, streams, texts, Map.of());
+        }
+
+        /** A consumer may have read the entry before its erasure. */
+        private void setAside() {
+            List<Message> read = model.where(message -> message.offset >= log().start());
+            if (!read.isEmpty()) {
+                Message entry = any(read);
+                steps.add("set aside " + entry.offset);
+                long offset = log().end();
+                String text = "<text-" + ++names + ">";
+                String stream = entry.original == null ? "failed:mailer" : "failed:cleaner";
+                append(
+                        stream,
+                        "{\"stream\":\"%s\",\"offset\":%d,\"message\":\"%s\"}"
+                                .formatted(entry.stream, entry.offset, text));
+                model.messages.add(new Message(offset, stream, text, entry));
+                model.erase(none -> false, offset);
+            }
+        }
+
+        private void eraseStreams() {
+            String streams = any(SELECTIONS);
+            boolean mayBeTrimmed = random.nextBoolean();
+            steps.add("erase " + streams + (mayBeTrimmed ? " --trimmed" : ""));
+            Predicate<Message> isSelected = message -> message.stream.matches(streams.replace("*", ".*"));
+            Runnable erase = () -> finish(node.erasures()
+                    .ofStreams(streams, Optional.empty(), mayBeTrimmed)
+                    .append(CAUSE));
+            if (streams.startsWith("audit-") || "a*".equals(streams)) {
+                assertChangesNothing(Reason.CANNOT_ERASE, erase);
+            } else if (mayBeTrimmed && log().start() > 0
+                    || !model.where(isSelected.and(this::isShown)).isEmpty()) {
+                model.erase(isSelected, log().end());
+                erase.run();
+                checkReads();
+            } else {
+                assertChangesNothing(Reason.NOTHING_TO_ERASE, erase);
+            }
+        }
+
+        private void eraseEntry() {
+            Message entry = any(model.messages);
+            steps.add("erase --trimmed --offset " + entry.offset);
+            Runnable erase = () -> finish(
+                    node.erasures().ofEntry(entry.offset, true, any -> {}).append(CAUSE));
+            if (entry.isErased() && entry.offset >= log().start()) {
+                assertChangesNothing(Reason.NOTHING_TO_ERASE, erase);
+            } else if (entry.isProtected() || entry.offset < log().start()) {
+                assertChangesNothing(Reason.CANNOT_ERASE, erase);
+            } else {
+                model.erase(entry::equals, log().end());
+                erase.run();
+            }
+        }
+
+        private void assertChangesNothing(Reason reason, Runnable request) {
+            long end = log().end();
+            assertRefused(reason, request::run);
+            assertThat(log().end()).isEqualTo(end);
+        }
+
+        /** All other steps together take less time than any rule. */
+        private void expire() {
+            steps.add("expire");
+            model.erase(Message::expires, log().end());
+            time.advance(15 * 60_000);
+        }
+
+        private void trim() {
+            seal();
+            long start = log().start() + random.nextLong(log().end() - log().start());
+            steps.add("trim " + start);
+            node.primaryLog().trim(start);
+        }
+
+        private void backUp() {
+            steps.add("backup");
+            succeed("backup @" + archive + "/");
+            model.where(message -> message.offset >= archiveEnd)
+                    .forEach(message -> message.isArchived = !message.isErased());
+            archiveEnd = log().end();
+        }
+
+        /** A copy into the last one may fail, but must not succeed with an erased message. */
+        private void copy() throws IOException {
+            backUp();
+            steps.add("copy");
+            if (lastCopy != null
+                    && command("copy @" + archive + " @" + lastCopy).status() == 0) {
+                assertHasExactlyTheRest(lastCopy, archiveStart, archiveEnd);
+            }
+            lastCopy = "copy-" + ++names;
+            succeed("copy @" + archive + " @" + lastCopy);
+            assertHasExactlyTheRest(lastCopy, archiveStart, archiveEnd);
+            if (predecessor != null) {
+                succeed("copy @" + predecessor + " @old-" + lastCopy + " --erasures-of @" + archive);
+                assertHasExactlyTheRest("old-" + lastCopy, predecessorStart, predecessorEnd);
+            }
+        }
+
+        private void assertHasExactlyTheRest(String directory, long from, long end) throws IOException {
+            assertHas(directory, message -> message.offset >= from && message.offset < end && !message.isErased());
+        }
+
+        private void assertHas(String directory, Predicate<Message> isThere) throws IOException {
+            assertThat(textsIn(directory))
+                    .as(directory)
+                    .containsExactlyInAnyOrderElementsOf(model.where(isThere).stream()
+                            .map(message -> message.text)
+                            .toList());
+        }
+
+        /** The new log continues the old one. Evidence follows it. */
+        private void restore() throws IOException {
+            seal();
+            long from = archiveStart + random.nextInt(2) * random.nextLong(archiveEnd - archiveStart);
+            steps.add("restore --from " + from);
+            stop();
+            data = "data-" + ++names;
+            succeed("restore @" + archive + " @" + data + " --from " + from);
+            assertHasExactlyTheRest(data, from, archiveEnd);
+            start();
+            EVIDENCE.forEach(name ->
+                    succeed("audit seal @" + name + " --key @" + name + ".key --accept-replaced " + archiveEnd));
+            predecessor = archive;
+            predecessorStart = archiveStart;
+            predecessorEnd = archiveEnd;
+            archive = "archive-" + names;
+            archiveStart = from;
+            archiveEnd = from;
+            lastCopy = null;
+            moments.clear();
+        }
+
+        /** A drill beside the running log. */
+        private void goBack() throws IOException {
+            backUp();
+            long until = any(moments);
+            if (until > archiveStart) {
+                steps.add("restore --until " + until);
+                String output = succeed("restore @" + archive + " @drill-" + ++names + " --until " + until);
+                Predicate<Message> wasThere = message ->
+                        message.offset >= archiveStart && message.offset < until && message.erasedAt >= until;
+                assertHas("drill-" + names, wasThere.and(message -> message.isArchived));
+                assertThat(output.contains("Not recovered"))
+                        .as(output)
+                        .isEqualTo(!model.where(wasThere.and(message -> !message.isArchived))
+                                .isEmpty());
+            }
+        }
+
+        /** No honest step may look like a change to an auditor. */
+        private void seal() {
+            backUp();
+            steps.add("seal");
+            for (String name : EVIDENCE) {
+                succeed("audit seal @" + name + " --key @" + name + ".key");
+                InProcessCommand verify =
+                        command("audit verify @" + name + (random.nextBoolean() ? "" : " --backup @" + archive));
+                assertThat(verify.status())
+                        .as(verify.output())
+                        .isEqualTo(verify.output().contains("no sealed entry is left") ? 3 : 0);
+            }
+        }
+
+        /** The key of an erased append is still bound to its streams. */
+        private void restart() {
+            steps.add("restart");
+            stop();
+            start();
+            long end = log().end();
+            for (Entry entry : entries(node.wholeLog(ReadLevel.COMMITTED), log().start())) {
+                if (entry.kind() == Entry.Kind.ERASED
+                        && entry.group() == 0
+                        && !entry.stream().startsWith("failed:")) {
+                    String key = "key-" + entry.offset();
+                    assertRefused(Reason.KEY_REUSED, () -> append(key, List.of("another"), List.of("m"), Map.of()));
+                    assertThat(append(key, List.of(entry.stream()), List.of("m"), Map.of()))
+                            .isEqualTo(entry.offset());
+                }
+            }
+            assertThat(log().end()).isEqualTo(end);
+        }
+
+        private boolean isShown(Message message) {
+            return message.offset >= log().start() && !message.isErased();
+        }
+
+        private void checkReads() {
+            assertThat(entries(node.wholeLog(ReadLevel.LOCAL), log().start()))
+                    .filteredOn(entry -> entry.kind() == Entry.Kind.MESSAGE)
+                    .extracting(Entry::offset)
+                    .as("the messages of the log")
+                    .isEqualTo(model.where(this::isShown).stream()
+                            .map(message -> message.offset)
+                            .toList());
+            for (String stream : STREAMS) {
+                List<Message> kept =
+                        model.where(message -> message.stream.equals(stream) && message.offset >= log().start());
+                EntrySource source = node.streams().named(stream);
+                assertThat(entries(source, log().start()))
+                        .extracting(Entry::message)
+                        .isEqualTo(kept.stream()
+                                .filter(this::isShown)
+                                .map(message -> message.text)
+                                .toList());
+                assertThat(entries(source.withErased(), log().start())).hasSameSizeAs(kept);
+                assertThat(source.lacksErased(log().start()))
+                        .as(stream)
+                        .isEqualTo(kept.stream().anyMatch(Message::isErased));
+            }
+        }
+
+        private static List<Entry> entries(EntrySource source, long from) {
+            List<Entry> all = new ArrayList<>();
+            for (long next = from; next < source.end(); ) {
+                EntrySource.Page page = source.page(next, 1_000, Long.MAX_VALUE);
+                all.addAll(page.entries());
+                next = page.next();
+            }
+            return all;
+        }
+
+        private List<String> gone() {
+            return Stream.concat(
+                            Stream.of("<none>"),
+                            model.where(Message::isErased).stream().map(message -> message.text))
+                    .toList();
+        }
+
+        private List<String> textsIn(String directory) throws IOException {
+            StringBuilder all = new StringBuilder();
+            try (Stream<Path> files = Files.walk(folder.resolve(directory))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    all.append(Files.readString(file, ISO_8859_1));
+                }
+            }
+            return TEXT.matcher(all)
+                    .results()
+                    .map(MatchResult::group)
+                    .distinct()
+                    .toList();
+        }
+
+        private Log log() {
+            return node.storage().log();
+        }
+
+        private <T> T any(List<T> choices) {
+            return choices.get(random.nextInt(choices.size()));
+        }
+
+        private InProcessCommand command(String line) {
+            return InProcessCommand.run(
+                    server.url(),
+                    Stream.of(line.split(" "))
+                            .map(word -> word.replace("@", folder + "/"))
+                            .toArray(String[]::new));
+        }
+
+        private String succeed(String line) {
+            InProcessCommand result = command(line);
+            assertThat(result.status()).as("%s: %s", line, result.output()).isZero();
+            return result.output();
+        }
+
+        private void stop() {
+            node.stop();
+            assertThatNoException().isThrownBy(node.storage()::close);
+        }
+
+        @Override
+        public void close() {
+            server.close();
+            stop();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package io.replicatedlog.backup;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.Erasures;
+import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.log.Records;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A {@link Range} of an archive, as offsets. A section that ends early is the log as it was then: later erasures do not apply. It
+ * never ends inside an atomic append. Not thread-safe.
+ */
+final class ArchiveSection {
+
+    final long from;
+    final long end;
+
+    private final Archive archive;
+    private final Consumer<String> notes;
+
+    /** The erasures before and behind the end; both are empty unless the section ends early. */
+    private Erasures earlier = new Erasures();
+
+    private final Erasures later = new Erasures();
+
+    /** The number of entries that a later erasure had blanked before the backup got them. */
+    private long blank;
+
+    ArchiveSection(Archive archive, Range range, Consumer<String> notes) throws IOException {
+        this.archive = archive;
+        this.notes = notes;
+        from = range.from().orElse(archive.start());
+        if (from < archive.start() || from >= archive.end()) {
+            throw new IOException("No entry at offset " + from + ": " + archive.holds());
+        }
+        end = range.until().isPresent()
+                ? endAt(range.until().getAsLong())
+                : range.untilMs().isPresent() ? endAtTime(range.untilMs().getAsLong()) : archive.end();
+        if (end <= from) {
+            throw new IOException("No entry lies between offset " + from + " and --until: " + archive.holds());
+        }
+    }
+
+    private long endAt(long offset) throws IOException {
+        if (offset > archive.end()) {
+            throw new IOException("--until " + offset + " is beyond the end: " + archive.holds());
+        }
+        long boundary = archive.first(Archive.Selection.between(offset, offset + 1))
+                .map(ArchiveSection::startOfAppend)
+                .orElse(offset);
+        if (boundary < offset) {
+            notes.accept("Offset " + offset + " is inside an atomic append, which is left out from offset " + boundary
+                    + " on");
+        }
+        return boundary;
+    }
+
+    private long endAtTime(long untilMs) throws IOException {
+        Optional<Entry> first = archive.first(new Archive.Selection(from, untilMs, Long.MAX_VALUE));
+        if (first.isEmpty()) {
+            notes.accept(archive + " has no entry from " + Instant.ofEpochMilli(untilMs) + " on, so none is left out");
+        }
+        return first.map(ArchiveSection::startOfAppend).orElse(archive.end());
+    }
+
+    private static long startOfAppend(Entry entry) {
+        return entry.offset() - RecordFormat.index(entry.group());
+    }
+
+    /** Names the erasures that are left out. A fault behind the end does not concern the section, and only causes a line. */
+    void reportLaterErasures() throws IOException {
+        if (end == archive.end()) {
+            return;
+        }
+        earlier = archive.erasures(from, end);
+        archive.gaps(end, archive.end())
+                .forEach(gap ->
+                        notes.accept("Erasures may be missing from this list: " + archive + " lacks " + gap.entries()));
+        try {
+            archive.readErasures(end, this::report);
+        } catch (ArchiveException e) {
+            notes.accept("Erasures may be missing from this list: " + e.getMessage());
+        }
+    }
+
+    private void report(Entry entry) {
+        Erasure.of(entry)
+                .filter(erasure -> !erasure.isOfOneEntry() || erasure.before() <= end)
+                .ifPresent(erasure -> {
+                    later.add(erasure);
+                    notes.accept("Left out: erasure " + entry.offset() + " at "
+                            + Instant.ofEpochMilli(entry.timestamp())
+                            + (entry.writer().isEmpty() ? "" : " by " + entry.writer()) + ": " + entry.message());
+                });
+    }
+
+    /** Takes the records of the section as they are stored. */
+    void countBlank(Records records) {
+        for (long offset = records.first(); offset < records.end() && !later.isEmpty(); offset++) {
+            if (records.kindAt(offset) == Entry.Kind.ERASED) {
+                String stream = Objects.requireNonNullElse(records.streamAt(offset), "");
+                blank += later.select(offset, stream) && !earlier.select(offset, stream) ? 1 : 0;
+            }
+        }
+    }
+
+    void reportBlank() {
+        if (blank > 0) {
+            notes.accept("Not recovered: " + blank + (blank == 1 ? " message was" : " messages were")
+                    + " erased before " + archive + " got the entries. Only an older backup can have those messages");
+        }
+    }
+}
