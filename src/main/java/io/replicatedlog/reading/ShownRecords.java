@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  */
 public final class ShownRecords {
 
+    private static final int SOME_BYTES = 64 * 1024;
+
     private final Log log;
     private final WaitingReaders readers;
     private final Runnable storeCommitted;
@@ -53,6 +55,11 @@ public final class ShownRecords {
     /** One record; none at or after the end of the log. */
     public Records one(long offset, ReadLevel level) {
         return read(level, () -> log.read(offset, 1, 1));
+    }
+
+    /** Up to this many records, and fewer if they are large; none at or after the end of the log. */
+    public Records some(long offset, int most, ReadLevel level) {
+        return read(level, () -> log.read(offset, most, SOME_BYTES));
     }
 
     /** The committed erasures that may select entries from an offset on. */

@@ -23,6 +23,9 @@ record NamedStream(
         String name, Log log, ShownRecords shown, StreamIndex index, Runnable extendIndex, boolean showsErased)
         implements EntrySource {
 
+    /** Up to this many entries of a stream share a read, if each is at most this many offsets behind the one before. */
+    private static final int NEAR = 32;
+
     @Override
     public Page page(long from, int most, long enoughBytes) {
         long end = index.catchUp();
@@ -33,6 +36,7 @@ record NamedStream(
         boolean lacksErased = false;
         long next = Math.max(from, start);
         long[] offsets;
+        Records read = null;
         do {
             offsets = between(next, end, most - entries.size());
             if (log.start() > start) {
@@ -40,24 +44,35 @@ record NamedStream(
             }
             for (int i = 0; i < offsets.length && offsets[i] >= next; i++) {
                 long offset = offsets[i];
-                Records one = shown.one(offset, ReadLevel.COMMITTED);
-                if (one.isEmpty()) {
+                if (read == null || offset >= read.end()) {
+                    read = shown.some(offset, span(offsets, i), ReadLevel.COMMITTED);
+                }
+                if (read.isEmpty()) {
                     return new Page(entries, offset, bytes, lacksErased); // the log was replaced
                 }
                 next = offset + 1;
-                if (one.kindAt(offset) == Entry.Kind.ERASED && !showsErased) {
+                if (read.kindAt(offset) == Entry.Kind.ERASED && !showsErased) {
                     next = lacksErased ? next : Math.max(next, erasedBefore(end));
                     lacksErased = true;
                     continue;
                 }
-                entries.add(one.entryAt(offset));
-                bytes += one.messageSizeAt(offset);
+                entries.add(read.entryAt(offset));
+                bytes += read.messageSizeAt(offset);
                 if (bytes >= enoughBytes || entries.size() == most) {
                     return new Page(entries, next, bytes, lacksErased);
                 }
             }
         } while (lacksErased && offsets.length > 0);
         return new Page(entries, Math.max(from, end), bytes, lacksErased);
+    }
+
+    /** The number of records from one entry of the stream on that are worth a single read. */
+    private static int span(long[] offsets, int first) {
+        int last = first;
+        while (last + 1 < offsets.length && last - first < NEAR && offsets[last + 1] - offsets[last] <= NEAR) {
+            last++;
+        }
+        return (int) (offsets[last] - offsets[first] + 1);
     }
 
     @Override

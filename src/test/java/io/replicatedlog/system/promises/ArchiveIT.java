@@ -111,7 +111,7 @@ class ArchiveIT {
             rclone(bucket, "copy", "archive", "s3:logs/archive-1");
             rclone(bucket, "copy", "archive", "s3:logs/archive-10");
             List<String> manual = Files.readAllLines(Path.of("docs/archive.md")).stream()
-                    .filter(line -> line.matches(" *rclone .* s3:logs/archive-1(/| +#.*)?") && !line.contains("copy"))
+                    .filter(line -> line.matches(" *rclone .* s3:logs/archive-1/( +#.*)?") && !line.contains("copy"))
                     .map(line -> line.replaceAll("^ *rclone | +#.*", ""))
                     .toList();
             assertThat(manual).hasSize(3);
