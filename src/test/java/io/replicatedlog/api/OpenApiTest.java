@@ -69,7 +69,6 @@ class OpenApiTest {
     private static final Map<String, Class<? extends Record>> DOCUMENTS = Map.ofEntries(
             entry("AppendAnswer", AppendAnswer.class),
             entry("Entry", EntriesResource.EntryDocument.class),
-            entry("Erasure", EraseResource.ErasureDocument.class),
             entry("Primary", ClusterDocuments.PrimaryDocument.class),
             entry("Secondary", ClusterDocuments.SecondaryDocument.class),
             entry("LeadershipChange", ClusterDocuments.ChangeDocument.class),
@@ -198,6 +197,17 @@ class OpenApiTest {
                     assertThat(document.getInt("status")).isEqualTo(type.status());
                     assertThat(document.getString("title")).isEqualTo(type.title());
                 });
+    }
+
+    /** One schema has both answers, so that generated clients keep their type. */
+    @Test
+    void shouldDescribeAnErasureAndItsDryRun() {
+        assertThat(schema("Erasure").getJsonObject("properties").keySet())
+                .containsExactlyElementsOf(
+                        Stream.of(EraseResource.PreviewDocument.class, EraseResource.ErasureDocument.class)
+                                .flatMap(document -> Stream.of(document.getRecordComponents()))
+                                .map(RecordComponent::getName)
+                                .toList());
     }
 
     @Test

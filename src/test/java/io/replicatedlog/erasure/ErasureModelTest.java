@@ -230,6 +230,7 @@ class ErasureModelTest {
         private void copy() throws IOException {
             backUp();
             steps.add("copy");
+            assertThat(succeed("read --backup @" + archive)).doesNotContain(gone());
             if (lastCopy != null
                     && command("copy @" + archive + " @" + lastCopy).status() == 0) {
                 assertHasExactlyTheRest(lastCopy, archiveStart, archiveEnd);

@@ -123,7 +123,8 @@ class ProtectedTrailIT {
                 .untilAsserted(() -> assertThat(run(ERASER, "status"))
                         .containsPattern(
                                 secondaries.get(0).url() + " .* other rules: protect, expire, retention, revoked\n")
-                        .containsOnlyOnce("other rules"));
+                        .containsOnlyOnce("other rules")
+                        .contains("Protected streams: audit-*\n"));
         assertThat(primary.admin().get("/metrics").body())
                 .containsPattern("replicatedlog_secondary_other_rules\\{.*"
                         + secondaries.get(0).port() + ".*} 1");

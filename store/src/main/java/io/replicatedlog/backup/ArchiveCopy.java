@@ -57,7 +57,9 @@ public record ArchiveCopy(
                         .accept(backup + " starts at offset " + from + ", so " + directory
                                 + " lacks the older entries. Keep any other copy that has them");
             }
-            section.reportLaterErasures();
+            if (successor.isEmpty()) { // a successor has inherited them
+                section.reportLaterErasures();
+            }
             Consumer<Records> progress = reports.progress("Copying").andThen(section::countBlank);
             source.read(Archive.Selection.between(from, section.end), (previousEpoch, records) -> {
                 if (records.first() > writer.end()) {
@@ -116,7 +118,8 @@ public record ArchiveCopy(
     /** The offset below which both logs have the same entries. Equal epochs at an offset mean equal entries. */
     private static long fork(Archive source, Archive next) throws IOException {
         if (next.start() > source.end()) {
-            return source.end(); // nothing can be compared
+            throw new ArchiveException(next + " starts behind the end of " + source
+                    + ", so it is not the whole archive of a log that was restored from that one");
         }
         Archive.Selection both =
                 Archive.Selection.between(Math.max(source.start(), next.start()), Math.min(source.end(), next.end()));
@@ -136,6 +139,11 @@ public record ArchiveCopy(
         if (fork <= first) {
             throw new ArchiveException(next + " is not of a log that was restored from " + source
                     + ": their entries differ at offset " + first);
+        }
+        if (fork < both.end()
+                && theirs.floorEntry(fork).getValue() < ours.floorEntry(fork).getValue()) {
+            throw new ArchiveException(
+                    next + " is of the older log; name the older archive first, and the newer one after --erasures-of");
         }
         return fork;
     }

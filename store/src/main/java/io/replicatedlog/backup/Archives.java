@@ -5,6 +5,7 @@ import io.replicatedlog.log.Records;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -111,7 +112,7 @@ public record Archives(Backups reports) {
                                 archive.log(),
                                 archive.start(),
                                 archive.parts().get(old.size()).from())
-                        .entries();
+                        .entries() + ", all from before " + Instant.ofEpochSecond(keptMs / 1_000 + 1);
         if (old.isEmpty() || isDryRun) {
             reports.results()
                     .accept(old.isEmpty() ? "No part is that old; " + archive.holds() : "Would delete " + what);

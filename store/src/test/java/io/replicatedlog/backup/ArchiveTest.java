@@ -341,6 +341,15 @@ class ArchiveTest {
         assertThatThrownBy(() -> tasks.copy(
                         new ArchiveCopy(archive, ALL, folder.resolve("wrong"), false, false, Optional.of(stranger))))
                 .hasMessageContaining("is not of a log that was restored from");
+        Path trimmed = folder.resolve("trimmed");
+        SampleArchive.add(trimmed, new UUID(7, 8), List.of(erasure(900, 7, new Erasure("s2", 900))), PART_BYTES);
+        Files.createFile(trimmed.resolve(new Gap(new UUID(7, 8), 0, 900).fileName()));
+        assertThatThrownBy(() -> tasks.copy(
+                        new ArchiveCopy(archive, ALL, folder.resolve("wrong"), false, false, Optional.of(trimmed))))
+                .hasMessageContaining("starts behind the end");
+        assertThatThrownBy(() -> tasks.copy(
+                        new ArchiveCopy(successor, ALL, folder.resolve("wrong"), false, false, Optional.of(archive))))
+                .hasMessageContaining("is of the older log");
     }
 
     @Test

@@ -17,6 +17,7 @@ import io.replicatedlog.client.LogException;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
+import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
@@ -109,7 +110,7 @@ final class Erase implements Callable<Integer> {
                     "The log has trimmed offset " + offset + ". To erase that message from an archive, add --trimmed");
         }
         if (isDryRun) {
-            showPreview(answer);
+            showPreview(answer, mayBeTrimmed || offset == null && isTrimmed(state));
             return 0;
         }
         long known =
@@ -167,7 +168,11 @@ final class Erase implements Callable<Integer> {
                 + (until == null ? "" : " from before " + until.toInstant());
     }
 
-    private void showPreview(Answer preview) {
+    private static boolean isTrimmed(Answer state) {
+        return state.body().get("start") instanceof JsonNumber start && start.longValue() > 0;
+    }
+
+    private void showPreview(Answer preview, boolean reachesArchives) {
         shell.ending().reached(NOTHING_ERASED);
         if (!preview.isSuccess()) {
             throw preview.status() == 400 && preview.cause().contains("dryRun")
@@ -178,7 +183,7 @@ final class Erase implements Callable<Integer> {
                 isJson
                         ? preview.body().toString()
                         : "Would erase " + counts(preview.body())
-                                + (mayBeTrimmed ? ", and what only archives have" : "") + "; " + NOTHING_ERASED);
+                                + (reachesArchives ? ", and what only archives have" : "") + "; " + NOTHING_ERASED);
     }
 
     private static String counts(JsonObject preview) {

@@ -127,7 +127,10 @@ final class SealLog implements Callable<Integer> {
 
     private void report(Sealer sealer, long before) {
         shell.print("sealed " + Words.count(sealer.size() - before, "new entry", "new entries") + "; "
-                + Words.count(sealer.size()) + " in all");
+                + Words.count(sealer.size()) + " in all"
+                + (sealer.size() == 0 && !sealer.streams().isWholeLog()
+                        ? ". The log has no entry of " + sealer.streams() + " yet; is that name right?"
+                        : ""));
     }
 
     /** Seals up to the end in {@code head}. If the nodes fail, it signs the entries that it has read. */

@@ -57,6 +57,10 @@ final class ShowStatus implements Callable<Integer> {
                 table(state, states).writeTo(out);
                 out.write("Log " + text(state, "logId") + ", epoch " + text(state, "epoch") + ": start "
                         + text(state, "start") + ", committed " + text(state, "committed"));
+                List<String> protect = NodeStates.texts(best.body(), "protect");
+                if (!protect.isEmpty()) {
+                    out.write("Protected streams: " + String.join(", ", protect));
+                }
                 erasures(states).forEach(out::write);
             }
         } catch (Lines.ReaderGone e) {

@@ -33,7 +33,7 @@ public final class ArchivedEntries {
             notes.accept(backup + " starts at offset " + archive.start() + "; it lacks older entries");
         }
         Erasures erasures = archive.erasures(from);
-        archive.read(selection, (previousEpoch, records) -> show(erasures.apply(records)));
+        archive.read(selection, (previousEpoch, records) -> show(erasures.applyWithCopies(records)));
     }
 
     private void show(Records records) {
