@@ -43,6 +43,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <httpcore5.version>5.4.3</httpcore5.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.21.3</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>

@@ -45,6 +45,12 @@
       <artifactId>bcpkix-jdk18on</artifactId>
       <version>${bouncycastle.version}</version>
     </dependency>
+    <!-- Posts entries. The client of the JDK does not tell whether a failed request has used a new connection. -->
+    <dependency>
+      <groupId>org.apache.httpcomponents.core5</groupId>
+      <artifactId>httpcore5</artifactId>
+      <version>${httpcore5.version}</version>
+    </dependency>
     <!-- Signs tokens. -->
     <dependency>
       <groupId>com.nimbusds</groupId>

@@ -167,9 +167,10 @@ function failures({ stored, records: counted }) {
 
 function backlog(consumer) {
   if (consumer.isForbidden) return 'the token may not read its streams';
-  const { unread, isSearched, mayHaveLost } = consumer;
+  const { stored, unread, isSearched, mayHaveLost } = consumer;
+  const outage = stored.owner && typeof stored.waiting === 'string' ? `; waits for its handler: ${stored.waiting.slice(0, 300)}` : '';
   const without = isSearched ? 'none' : 'searching …';
-  return (unread === null ? without : age(Date.now() - unread)) + (mayHaveLost ? '; may have lost trimmed entries' : '');
+  return (unread === null ? without : age(Date.now() - unread)) + (mayHaveLost ? '; may have lost trimmed entries' : '') + outage;
 }
 
 function age(ms) {

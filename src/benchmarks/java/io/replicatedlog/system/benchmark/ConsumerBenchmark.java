@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.LogConsumer;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -121,7 +124,64 @@ class ConsumerBenchmark {
         }
     }
 
+    /** The service needs 200 ms for each entry of 1,000 streams. */
+    @Test
+    void shouldMeasureParallelHandlers() throws Exception {
+        AtomicLong posts = new AtomicLong();
+        ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor();
+        HttpServer service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_000);
+        service.createContext("/", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            boolean fails = exchange.getRequestURI().getPath().equals("/failing")
+                    && exchange.getRequestHeaders().getFirst("ce-subject").equals("order-0");
+            later.schedule(
+                    () -> {
+                        exchange.sendResponseHeaders(fails ? 500 : 204, -1);
+                        exchange.close();
+                        return posts.addAndGet(fails ? 0 : 1);
+                    },
+                    200,
+                    TimeUnit.MILLISECONDS);
+        });
+        service.start();
+        String url = "http://127.0.0.1:" + service.getAddress().getPort();
+        try (LibertyCluster cluster = LibertyCluster.start("bench-parallel", 2, Map.of("JVM_ARGS", ""));
+                LogClient all = LogClient.of(cluster.primary().url())) {
+            secondary = cluster.secondary(1).url();
+            for (int round = 0; round < 200; round++) {
+                AtomicAppend orders = new AtomicAppend();
+                for (int i = 0; i < 1_000; i++) {
+                    orders = orders.addAll("order-" + i, List.of("x".repeat(500)));
+                }
+                join(all.appendAll(orders));
+            }
+            for (int parallel : List.of(16, 256)) {
+                try (Program command = consume("p" + parallel, "order-*", url, parallel)) {
+                    Pause.ofMs(8_000);
+                    long before = posts.get();
+                    Pause.ofMs(15_000);
+                    say("consume --parallel %d: %.1f/s", parallel, (posts.get() - before) / 15.0);
+                    assertThat(command.printed()).isEmpty();
+                }
+            }
+            Pause.ofMs(1_000);
+            posts.set(0);
+            try (Program command = consume("failing", "order-*", url + "/failing", 256)) {
+                Pause.ofMs(60_000);
+                say("consume --parallel 256, while one stream fails for a minute: %d other entries", posts.get());
+                assertThat(command.isAlive()).isTrue();
+            }
+        } finally {
+            service.stop(0);
+            later.shutdownNow();
+        }
+    }
+
     private Program post(String stream, String url) {
+        return consume(stream, stream, url, 1);
+    }
+
+    private Program consume(String name, String streams, String url, int parallel) {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         return new Program(
                         java,
@@ -130,8 +190,9 @@ class ConsumerBenchmark {
                         "-jar",
                         "target/replicated-log.jar",
                         "consume",
-                        stream,
-                        stream,
+                        name,
+                        streams,
+                        "--parallel=" + parallel,
                         "--post",
                         url)
                 .with("REPLICATEDLOG_URL", secondary)

@@ -5,6 +5,7 @@ import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.consume.ConsumerLines;
 import io.replicatedlog.cli.consume.EntryPost;
 import io.replicatedlog.cli.consume.EntryProgram;
+import io.replicatedlog.cli.consume.Limits;
 import io.replicatedlog.cli.consume.Receiver;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
@@ -19,10 +20,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,6 +41,9 @@ final class Consume implements Callable<Integer> {
 
     /** The time for storing the last position, after the handler's limit. */
     private static final Duration RELEASE = Duration.ofSeconds(10);
+
+    private static final int MAX_PARALLEL = 1_000;
+    private static final int MAX_WINDOW = 100_000;
 
     private static final long POLL_MS = 250;
 
@@ -70,6 +76,32 @@ final class Consume implements Callable<Integer> {
             paramLabel = "FILE",
             description = "The authorities to trust for --post, as PEM. Default: those of Java.")
     Path postAuthorities;
+
+    @Option(
+            names = "--post-token-file",
+            paramLabel = "FILE",
+            description = "A file with the bearer token of the web service; read for each request.")
+    Path postTokenFile;
+
+    @Option(
+            names = "--wait-on",
+            paramLabel = "STATUS",
+            split = ",",
+            description =
+                    "Statuses of the service or the program that mean an outage, and count as no attempt. 429 and 503 always do.")
+    List<Integer> waitOn = new ArrayList<>();
+
+    @Option(
+            names = "--parallel",
+            paramLabel = "N",
+            description = "Handle up to this many streams at once, each in its order. Default: 1.")
+    int parallel = 1;
+
+    @Option(
+            names = "--window",
+            paramLabel = "ENTRIES",
+            description = "How far --parallel runs ahead of the oldest unhandled entry. Default: 10000.")
+    Integer window;
 
     @Option(
             names = "--attempts",
@@ -134,7 +166,14 @@ final class Consume implements Callable<Integer> {
         if (Math.min(handlerSeconds, leaseSeconds) < 1 || Math.max(handlerSeconds, leaseSeconds) > MAX_SECONDS) {
             throw connection.misuse("--handler-timeout and --lease must be from 1 to " + MAX_SECONDS);
         }
-        return new ConsumerOptions()
+        if (parallel < 1 || parallel > MAX_PARALLEL) {
+            throw connection.misuse("--parallel must be from 1 to " + MAX_PARALLEL);
+        }
+        if (window != null && (window < parallel || window > MAX_WINDOW)) {
+            throw connection.misuse("--window must be from the number of --parallel to " + MAX_WINDOW);
+        }
+        return (window == null ? new ConsumerOptions() : new ConsumerOptions().maxUnacknowledged(window))
+                .parallel(parallel)
                 .attempts(attempts)
                 .lease(Duration.ofSeconds(leaseSeconds))
                 .closeTimeout(Duration.ofSeconds(handlerSeconds + 1L));
@@ -144,11 +183,23 @@ final class Consume implements Callable<Integer> {
         if ((post == null) == program.isEmpty()) {
             throw connection.misuse("Give either --post URL, or -- PROGRAM; put a prefix with * in quotes");
         }
-        Duration limit = Duration.ofSeconds(handlerSeconds);
+        if (!waitOn.stream()
+                .allMatch(status -> post == null ? status >= 1 && status <= 255 : status >= 300 && status <= 599)) {
+            throw connection.misuse(
+                    "--wait-on takes statuses from 300 to 599 for --post, and from 1 to 255 for a program");
+        }
+        if (post == null && postTokenFile != null) {
+            throw connection.misuse("--post-token-file needs --post");
+        }
+        Supplier<Optional<String>> token =
+                () -> Optional.ofNullable(postTokenFile).map(connection::tokenIn);
+        token.get(); // a mistyped name ends the command
+        Limits limits = new Limits(Duration.ofSeconds(handlerSeconds), attempts, Set.copyOf(waitOn));
         try {
             return post == null
-                    ? new EntryProgram(program, shell.environment(), limit)
-                    : new EntryPost(post, Optional.ofNullable(postAuthorities).map(connection::trusting), limit);
+                    ? new EntryProgram(program, shell.environment(), limits)
+                    : new EntryPost(
+                            post, Optional.ofNullable(postAuthorities).map(connection::trusting), token, limits);
         } catch (IllegalArgumentException e) {
             throw connection.misuse(e.getMessage());
         }
@@ -176,7 +227,15 @@ final class Consume implements Callable<Integer> {
 
     /** Asks the log, because another instance may do the work. */
     private void awaitEnd(Consumers consumers, long end, CompletableFuture<Void> ended) {
+        long availableNanos = System.nanoTime();
         while (!consumers.report(name).filter(report -> hasReached(report, end)).isPresent()) {
+            Optional<String> outage = consumers.outage(name);
+            if (outage.isEmpty()) {
+                availableNanos = System.nanoTime();
+            } else if (System.nanoTime() - availableNanos > connection.timeout().toNanos()) {
+                throw new CommandFailure("Consumer " + name + " has waited for its handler for "
+                        + connection.timeout().toSeconds() + " s (--timeout): " + outage.get());
+            }
             ended.copy().completeOnTimeout(null, POLL_MS, TimeUnit.MILLISECONDS).join();
         }
     }

@@ -14,6 +14,7 @@ import io.replicatedlog.client.consumer.Consumers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -44,19 +45,26 @@ final class ListConsumers implements Callable<Integer> {
     public Integer call() {
         try (LogClient log = connection.client().build();
                 Lines out = shell.lines()) {
-            List<ConsumerReport> consumers = new Consumers(log).reports();
+            Consumers all = new Consumers(log);
+            List<ConsumerReport> consumers = all.reports();
             if (isJson) {
-                consumers.forEach(consumer -> out.write(json(consumer)));
+                consumers.forEach(consumer -> out.write(json(consumer, outage(consumer, all))));
             } else {
                 Table table = new Table("CONSUMER", "STREAMS", "OWNER", "POSITION", "GENERATION", "UNREAD", "PROBLEM");
-                consumers.forEach(consumer -> add(consumer, table));
+                consumers.forEach(consumer -> add(consumer, outage(consumer, all), table));
                 table.writeTo(out);
             }
             return 0;
         }
     }
 
-    private static void add(ConsumerReport report, Table table) {
+    private static Optional<String> outage(ConsumerReport report, Consumers all) {
+        return report.status().owner().isEmpty()
+                ? Optional.empty()
+                : all.outage(report.status().name());
+    }
+
+    private static void add(ConsumerReport report, Optional<String> outage, Table table) {
         ConsumerStatus consumer = report.status();
         if (consumer.position() < 0) {
             table.add(
@@ -76,7 +84,11 @@ final class ListConsumers implements Callable<Integer> {
                 consumer.position(),
                 consumer.generation(),
                 consumer.oldestUnread().map(ListConsumers::age).orElse(NONE),
-                Stream.of(failures(report), problem(consumer))
+                Stream.of(
+                                failures(report),
+                                problem(consumer),
+                                outage.map(why -> "waits for its handler: " + why)
+                                        .orElse(""))
                         .filter(text -> !text.isEmpty())
                         .collect(joining("; ")));
     }
@@ -100,7 +112,7 @@ final class ListConsumers implements Callable<Integer> {
         return age.toHours() < 2 ? age.toMinutes() + "m" : age.toHours() + "h";
     }
 
-    private static String json(ConsumerReport report) {
+    private static String json(ConsumerReport report, Optional<String> outage) {
         ConsumerStatus consumer = report.status();
         return JsonLine.of(json -> {
             json.write("name", consumer.name());
@@ -119,6 +131,7 @@ final class ListConsumers implements Callable<Integer> {
             if (!problem(consumer).isEmpty()) {
                 json.write("problem", problem(consumer));
             }
+            outage.ifPresent(why -> json.write("waiting", why));
             report.invalid().ifPresent(why -> json.write("detail", why));
         });
     }

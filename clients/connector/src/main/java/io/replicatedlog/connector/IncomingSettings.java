@@ -32,9 +32,12 @@ record IncomingSettings(
         ConsumerOptions leased = attributes
                 .optional("lease-ms", ms -> limited.lease(Duration.ofMillis(Long.parseLong(ms))))
                 .orElse(limited);
-        ConsumerOptions options = attributes
+        ConsumerOptions bounded = attributes
                 .optional("max-unacknowledged", entries -> leased.maxUnacknowledged(Integer.parseInt(entries)))
                 .orElse(leased);
+        ConsumerOptions options = attributes
+                .optional("parallel", number -> bounded.parallel(Integer.parseInt(number)))
+                .orElse(bounded);
         Function<Delivery, Object> decoder = attributes
                 .optional("payload", payload -> decoder(payload, jsonb))
                 .orElse(Delivery::message);

@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.PrimarySearch;
@@ -157,7 +158,7 @@ final class Call {
         return isLate && !isOver ? lastFailures() : Optional.empty();
     }
 
-    private Optional<String> lastFailures() {
+    synchronized Optional<String> lastFailures() {
         return lastAnswer == null || lastAnswer.equals(lastFailure)
                 ? Optional.ofNullable(lastFailure)
                 : Optional.of(lastAnswer + "; " + lastFailure);
@@ -218,8 +219,9 @@ final class Call {
 
     private void handleFailure(int node, Throwable thrown, long tookMs, boolean mayHaveBeenStored) {
         Throwable failure = unwrap(thrown);
-        String why =
-                failure instanceof CancellationException ? "no answer within " + tookMs + " ms" : failure.toString();
+        String why = failure instanceof CancellationException
+                ? "no answer within " + tookMs + " ms"
+                : NoAnswer.cause(failure);
         hasLostNode = true;
         silences += failure instanceof CancellationException ? 1 : 0;
         nodes.route().failed(node, nodes.time().nowMs(), 0, tookMs);

@@ -17,6 +17,7 @@ import io.replicatedlog.client.internal.threads.Time;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
@@ -184,18 +185,24 @@ public final class LogClientBuilder {
 
     /**
      * Returns a source of clients that share the connections of this one. Each has its own queue of appends, and never
-     * waits for the application's executor.
+     * waits for the application's executor. Its {@link LogClient#failure} also covers reads.
      */
     private Supplier<LogClient> consumerClients(Nodes forAppends, Nodes forReads, ClientThreads own) {
         Supplier<Completions> completions = () -> new Completions(new Callbacks(own, own), own, forReads.time());
         Appender.Limits limits = new Appender.Limits(
                 maxRequestMessages, maxRequestBytes, Integer.MAX_VALUE, Long.MAX_VALUE, timeout.toMillis(), false);
         int messageBytes = maxMessageBytes; // the builder may be used again
-        return () -> new LogClient(
-                new LogWriter(
-                        new Appender(forAppends, keys(), limits, completions.get()), messageBytes, CONSUMER_CLOSE_MS),
-                new LogReader(forReads, completions, limits.timeoutMs()),
-                () -> {});
+        return () -> {
+            LogWriter writer = new LogWriter(
+                    new Appender(forAppends, keys(), limits, completions.get()), messageBytes, CONSUMER_CLOSE_MS);
+            LogReader reader = new LogReader(forReads, completions, limits.timeoutMs());
+            return new LogClient(writer, reader, () -> {}) {
+                @Override
+                public Optional<String> failure() {
+                    return writer.failure().or(reader::failure);
+                }
+            };
+        };
     }
 
     /** Returns a generator of keys that counts on from a random UUID. */

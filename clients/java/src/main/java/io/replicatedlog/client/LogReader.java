@@ -8,6 +8,7 @@ import io.replicatedlog.client.internal.http.Transport;
 import io.replicatedlog.client.internal.threads.CallStage;
 import io.replicatedlog.client.internal.threads.Completions;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,8 @@ final class LogReader {
 
     /** Cancels the pending reads and the open subscriptions; one task for each. */
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
+
+    private final Set<Call> pendingReads = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosed;
 
@@ -48,10 +51,19 @@ final class LogReader {
     <T> CompletableFuture<T> fetch(NodeRequest request, Function<Reply, T> parser) {
         Call call = new Call(nodes, request, nodes.time().nowMs() + timeoutMs);
         CompletableFuture<Reply> reply = call.send();
+        pendingReads.add(call);
+        reply.whenComplete((any, failure) -> pendingReads.remove(call));
         cancelOnClose(reply, () -> call.abort(Reason.CLOSED, Transport.CLOSED));
         return reply.thenApply(parser).exceptionally(failure -> {
             throw call.exception(failure);
         });
+    }
+
+    /** Returns why a pending read has no answer yet, if one of its attempts has failed. */
+    Optional<String> failure() {
+        return pendingReads.stream()
+                .flatMap(call -> call.lastFailures().stream())
+                .findAny();
     }
 
     /** Returns the result of one or several calls of {@link #fetch} as a stage for the application. */

@@ -35,7 +35,8 @@ record Selection(String path, boolean isStream) {
     static String requireName(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("Invalid name of a stream \"" + name
-                    + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..");
+                    + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or .."
+                    + (name.contains("*") ? "; only a prefix has a *, as its last character" : ""));
         }
         return name;
     }

@@ -297,9 +297,10 @@ public final class AdminCalls {
         if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
             return "time-out";
         }
-        if (cause instanceof ConnectException
-                || cause instanceof NoRouteToHostException
-                || cause instanceof UnknownHostException) {
+        if (cause instanceof UnknownHostException) {
+            return "cannot connect: unknown host";
+        }
+        if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
             return "cannot connect";
         }
         if (cause instanceof SSLException && String.valueOf(cause.getMessage()).contains("PKIX path building failed")) {

@@ -115,11 +115,18 @@ public final class Connection {
 
     /** Reads the token anew, because its file may be renewed. */
     public Optional<String> token() {
-        Optional<String> token = file(tokenFile, "REPLICATEDLOG_TOKEN_FILE")
-                .map(file -> new String(bytes(file), UTF_8))
-                .or(() -> shell.variable("REPLICATEDLOG_TOKEN"))
-                .map(text -> text.replace("\uFEFF", "").strip());
-        if (token.filter(text -> !text.matches("\\p{Graph}+")).isPresent()) {
+        return file(tokenFile, "REPLICATEDLOG_TOKEN_FILE")
+                .map(this::tokenIn)
+                .or(() -> shell.variable("REPLICATEDLOG_TOKEN").map(Connection::token));
+    }
+
+    public String tokenIn(Path file) {
+        return token(new String(bytes(file), UTF_8));
+    }
+
+    private static String token(String text) {
+        String token = text.replace("\uFEFF", "").strip();
+        if (!token.matches("\\p{Graph}+")) {
             throw new CommandFailure(
                     "The token is empty, or contains a space, a line break or a character outside of ASCII");
         }

@@ -3,148 +3,129 @@ package io.replicatedlog.cli.consume;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.format.DateTimeFormatter.RFC_1123_DATE_TIME;
 
+import io.replicatedlog.cli.consume.ServiceConnection.Answer;
+import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.Delivery;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.net.http.HttpResponse.ResponseInfo;
+import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
-/** Posts each entry as a CloudEvent in binary mode. Follows no redirect, and knows no token of the log. */
+/** Posts each entry as a CloudEvent in binary mode. Follows no redirect, and knows no token of the log. Thread-safe. */
 public final class EntryPost implements Receiver {
 
     private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
-    private static final int MAX_PORT = 65_535;
+    private static final Set<Integer> UNAVAILABLE = Set.of(429, 503);
 
-    private final URI url;
-    private final Duration limit;
-    private final HttpClient http;
+    private final ServiceUrl url;
+    private final WebService service;
+    private final Supplier<Optional<String>> token;
+    private final Set<Integer> waitOn;
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private final AtomicReference<Pause> pause = new AtomicReference<>(new Pause(System.nanoTime(), 0));
 
-    /** The end of the pause that the service has asked for, by {@link System#nanoTime}. */
-    private volatile long pausedUntilNanos = System.nanoTime();
+    /**
+     * A pause that the service has asked for.
+     *
+     * @param untilNanos by {@link System#nanoTime}
+     * @param generation a rewind ends the pause
+     */
+    private record Pause(long untilNanos, long generation) {
 
-    /** A rewind ends the pause. */
-    private volatile long pausedGeneration;
+        long leftNanos(Delivery entry) {
+            return entry.generation() == generation || entry.generation() < 0 && generation < 0
+                    ? untilNanos - System.nanoTime()
+                    : 0;
+        }
+    }
 
     /**
      * @param tls empty for the authorities of Java
+     * @param token reads the present token of the service; may throw
      * @throws IllegalArgumentException if the URL is malformed
      */
-    public EntryPost(String url, Optional<SSLContext> tls, Duration limit) {
-        this.url = parse(url.strip());
-        this.limit = limit;
-        // No step blocks, so each runs on the thread that has read the answer.
-        HttpClient.Builder builder =
-                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(Runnable::run);
-        tls.ifPresent(builder::sslContext);
-        this.http = builder.build();
-    }
-
-    /** The message does not repeat the URL, which may have a secret. */
-    private static URI parse(String text) {
-        String advice = "Invalid URL for --post: expected one like http://localhost:5000/orders, without a password";
-        try {
-            URI url = new URI(text);
-            if (!text.matches("(?i)https?://.*")
-                    || url.getHost() == null
-                    || url.getUserInfo() != null
-                    || url.getPort() > MAX_PORT) {
-                throw new IllegalArgumentException(advice);
-            }
-            return url;
-        } catch (URISyntaxException e) {
-            throw new IllegalArgumentException(advice, e);
-        }
+    public EntryPost(String url, Optional<SSLContext> tls, Supplier<Optional<String>> token, Limits limits) {
+        this.url = ServiceUrl.parse(url);
+        this.token = token;
+        this.waitOn = limits.waitOn();
+        SSLSocketFactory sockets = this.url.isSecure()
+                ? tls.map(SSLContext::getSocketFactory)
+                        .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault())
+                : null;
+        this.service = new WebService(this.url, sockets, limits.time(), limits.attempts());
     }
 
     @Override
     public void handle(Delivery entry) throws Unhandled, InterruptedException {
-        long pauseNanos = entry.generation() == pausedGeneration ? pausedUntilNanos - System.nanoTime() : 0;
-        if (stopping.await(pauseNanos, TimeUnit.NANOSECONDS)) {
-            throw new Unhandled("the command stops");
+        do {
+            if (stopping.await(pause.get().leftNanos(entry), TimeUnit.NANOSECONDS)) {
+                throw new Unhandled("the command stops");
+            }
+        } while (pause.get().leftNanos(entry) > 0);
+        Answer answer = service.send(request(entry), entry);
+        int status = answer.status();
+        if (status / 100 == 2) {
+            return;
         }
-        ResponseInfo answer = send(request(entry));
-        int status = answer.statusCode();
-        if (status / 100 != 2) {
-            Duration pause = answer.headers()
-                    .firstValue("Retry-After")
-                    .map(EntryPost::pause)
-                    .orElse(Duration.ZERO);
-            pausedUntilNanos = System.nanoTime() + pause.toNanos();
-            pausedGeneration = entry.generation();
-            throw new Unhandled("the service answered with status " + status
-                    + (status / 100 == 3 ? ", and consume follows no redirect" : "")
-                    + (pause.isZero()
-                            ? ""
-                            : ", and asks for a pause of " + pause.toSeconds()
-                                    + " s, for which the next request waits"));
+        Duration asked = answer.retryAfter().map(EntryPost::pause).orElse(Duration.ZERO);
+        pause.updateAndGet(old -> old.leftNanos(entry) >= asked.toNanos()
+                ? old
+                : new Pause(System.nanoTime() + asked.toNanos(), entry.generation()));
+        String why = "the service answered with status " + status
+                + (status / 100 == 3 ? ", and consume follows no redirect" : "")
+                + (asked.isZero()
+                        ? ""
+                        : ", and asks for a pause of " + asked.toSeconds() + " s, for which the next request waits");
+        if (UNAVAILABLE.contains(status) || waitOn.contains(status)) {
+            throw new HandlerUnavailableException(why); // without the text, because no erasure reaches a position
         }
+        String text = answer.text().replaceAll("[\\p{C}\\p{Z}]+", " ").strip();
+        throw new Unhandled(why + (text.isEmpty() ? "" : ": " + text));
     }
 
-    private HttpRequest request(Delivery entry) {
+    private ClassicHttpRequest request(Delivery entry) {
         boolean isJson =
                 new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data().isPresent();
-        HttpRequest.Builder request = HttpRequest.newBuilder(url)
-                .header("Content-Type", isJson ? "application/json" : "text/plain; charset=utf-8")
-                .header("ce-specversion", "1.0")
-                .header("ce-id", entry.logId() + ":" + entry.offset())
-                .header("ce-source", "urn:uuid:" + entry.logId())
-                .header("ce-type", "io.replicatedlog.entry")
-                .header("ce-subject", entry.stream())
-                .header("ce-time", Instant.ofEpochMilli(entry.timestamp()).toString())
-                .header("ce-offset", Long.toString(entry.offset()))
-                .POST(BodyPublishers.ofString(entry.message(), UTF_8));
+        byte[] body = entry.message().getBytes(UTF_8);
+        ClassicHttpRequest request = new BasicClassicHttpRequest("POST", null, null, url.target());
+        request.addHeader("Host", url.authority());
+        request.addHeader("User-Agent", "replicated-log");
+        request.addHeader("Content-Type", isJson ? "application/json" : "text/plain; charset=utf-8");
+        request.addHeader("Content-Length", body.length);
+        request.addHeader("ce-specversion", "1.0");
+        request.addHeader("ce-id", entry.logId() + ":" + entry.offset());
+        request.addHeader("ce-source", "urn:uuid:" + entry.logId());
+        request.addHeader("ce-type", "io.replicatedlog.entry");
+        request.addHeader("ce-subject", entry.stream());
+        request.addHeader("ce-time", Instant.ofEpochMilli(entry.timestamp()));
+        request.addHeader("ce-offset", entry.offset());
+        request.addHeader("ce-generation", entry.generation());
         if (!entry.by().isEmpty()) {
-            request.header("ce-by", PercentEncoding.forHeader(entry.by()));
+            request.addHeader("ce-by", PercentEncoding.forHeader(entry.by()));
         }
-        return request.build();
+        presentToken().ifPresent(text -> request.addHeader("Authorization", "Bearer " + text));
+        request.setEntity(new ByteArrayEntity(body, null));
+        return request;
     }
 
-    /** The limit also covers the body of the answer, which the time-out of a request does not. */
-    private ResponseInfo send(HttpRequest request) throws Unhandled, InterruptedException {
-        CompletableFuture<ResponseInfo> answer = new CompletableFuture<>();
-        CompletableFuture<CompletableFuture<?>> sent = new CompletableFuture<>();
-        CompletableFuture<?> exchange = http.sendAsync(
-                request,
-                info -> BodySubscribers.mapping(BodySubscribers.discarding(), end -> {
-                    // The JDK would complete its future on the common pool, which starts a thread each time on two
-                    // processors.
-                    sent.thenAccept(own -> own.complete(null));
-                    return answer.complete(info);
-                }));
-        sent.complete(exchange);
-        exchange.whenComplete((any, failure) -> {
-            if (failure != null) {
-                answer.completeExceptionally(failure);
-            }
-        });
+    private Optional<String> presentToken() {
         try {
-            return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw new Unhandled("no answer from " + url.getAuthority() + ": " + e.getCause(), e);
-        } catch (TimeoutException e) {
-            throw new Unhandled(
-                    "no answer from " + url.getAuthority() + " within " + limit.toSeconds() + " s (--handler-timeout)",
-                    e);
-        } finally {
-            if (!answer.isDone()) {
-                exchange.cancel(true);
-            }
+            return token.get();
+        } catch (RuntimeException e) { // the file may be missing or empty while it is renewed
+            throw new HandlerUnavailableException("cannot use --post-token-file: " + CommandFailure.explain(e), e);
         }
     }
 
@@ -164,5 +145,10 @@ public final class EntryPost implements Receiver {
     @Override
     public void stopWaiting() {
         stopping.countDown();
+    }
+
+    @Override
+    public void close() {
+        service.close();
     }
 }

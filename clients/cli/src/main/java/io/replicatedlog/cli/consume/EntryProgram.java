@@ -2,7 +2,9 @@ package io.replicatedlog.cli.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.client.consumer.Delivery;
+import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,12 +15,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs a program for each entry, without a shell. The program writes to the command's own output. */
+/** Runs a program for each entry, without a shell. The program writes to the command's own output. Thread-safe. */
 public final class EntryProgram implements Receiver {
 
     /** The statuses after SIGHUP, SIGINT and SIGTERM. Ctrl-C and systemd send such a signal to the command, too. */
@@ -31,13 +34,19 @@ public final class EntryProgram implements Receiver {
     private final List<String> command;
     private final Map<String, String> environment;
     private final Duration limit;
+    private final Set<Integer> waitOn;
+
+    /** The first argument, if that was a file at the start: usually the script of an interpreter. */
+    private final Optional<File> script;
 
     /** @throws IllegalArgumentException if there is no such program, or no place for its input */
-    public EntryProgram(List<String> command, Map<String, String> environment, Duration limit) {
+    public EntryProgram(List<String> command, Map<String, String> environment, Limits limits) {
         this.command = new ArrayList<>(command);
         this.command.set(0, find(command.get(0), environment.getOrDefault("PATH", "/usr/bin:/bin")));
         this.environment = environment;
-        this.limit = limit;
+        this.limit = limits.time();
+        this.waitOn = limits.waitOn();
+        this.script = command.stream().skip(1).findFirst().map(File::new).filter(File::isFile);
         try {
             Files.delete(newInput());
         } catch (IOException e) {
@@ -89,7 +98,7 @@ public final class EntryProgram implements Receiver {
     }
 
     @Override
-    public void handle(Delivery entry) throws Unhandled, IOException, InterruptedException {
+    public void handle(Delivery entry) throws Unhandled, InterruptedException {
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectOutput(Redirect.INHERIT).redirectError(Redirect.INHERIT);
         Map<String, String> variables = builder.environment(); // untouched variables keep their bytes in any locale
@@ -100,11 +109,19 @@ public final class EntryProgram implements Receiver {
         variables.put("REPLICATEDLOG_TIMESTAMP", Long.toString(entry.timestamp()));
         variables.put("REPLICATEDLOG_BY", PercentEncoding.forEnvironment(entry.by()));
         variables.put("REPLICATEDLOG_LOG_ID", entry.logId());
+        variables.put("REPLICATEDLOG_GENERATION", Long.toString(entry.generation()));
+        try {
+            run(builder, entry.message());
+        } catch (IOException e) {
+            throw new HandlerUnavailableException("cannot start the program: " + CommandFailure.explain(e), e);
+        }
+    }
 
+    private void run(ProcessBuilder builder, String message) throws Unhandled, IOException, InterruptedException {
         // Not a pipe: after a kill of this command, the program would take a part of the message for all of it.
         File input = newInput().toFile();
         try {
-            Files.write(input.toPath(), entry.message().getBytes(UTF_8));
+            Files.write(input.toPath(), message.getBytes(UTF_8));
             Process process = builder.redirectInput(input).start();
             input.delete(); // so that a kill leaves no file; Windows allows this only after the program's end
             await(process);
@@ -122,7 +139,7 @@ public final class EntryProgram implements Receiver {
                 stopping.await(SIGNAL_MS, TimeUnit.MILLISECONDS);
             }
             if (process.exitValue() != 0) {
-                throw new Unhandled("the program ended with status " + process.exitValue());
+                fail(process.exitValue());
             }
         } finally {
             if (process.isAlive()) {
@@ -131,6 +148,17 @@ public final class EntryProgram implements Receiver {
                 children.forEach(ProcessHandle::destroyForcibly);
             }
         }
+    }
+
+    private void fail(int status) throws Unhandled {
+        String why = "the program ended with status " + status;
+        if (script.isPresent() && !script.get().exists()) {
+            throw new HandlerUnavailableException(why + ", and " + script.get() + " no longer exists");
+        }
+        if (waitOn.contains(status)) {
+            throw new HandlerUnavailableException(why);
+        }
+        throw new Unhandled(why);
     }
 
     @Override

@@ -7,20 +7,34 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.client.consumer.Delivery;
+import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +55,9 @@ class ReceiversTest {
 
     private final List<Headers> headers = new CopyOnWriteArrayList<>();
     private final List<String> bodies = new CopyOnWriteArrayList<>();
+    private final ExecutorService threads = Executors.newCachedThreadPool();
     private HttpServer service;
+    private Supplier<Optional<String>> token = Optional::empty;
 
     @TempDir
     private Path folder;
@@ -70,12 +86,14 @@ class ReceiversTest {
     @BeforeEach
     void startService() throws IOException {
         service = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        service.setExecutor(threads);
         service.start();
     }
 
     @AfterEach
     void stopService() {
         service.stop(0);
+        threads.shutdownNow();
     }
 
     @ParameterizedTest
@@ -84,20 +102,166 @@ class ReceiversTest {
         post(LONG, exchange -> exchange.sendResponseHeaders(204, -1)).handle(new Entry(message));
 
         assertThat(bodies).containsExactly(message);
-        assertThat(List.of("Content-Type", "ce-specversion", "ce-id", "ce-subject", "ce-time", "ce-by", "ce-offset"))
+        assertThat(List.of(
+                        "Content-Type",
+                        "ce-specversion",
+                        "ce-id",
+                        "ce-subject",
+                        "ce-time",
+                        "ce-by",
+                        "ce-offset",
+                        "ce-generation",
+                        "Authorization"))
                 .map(headers.get(0)::getFirst)
-                .containsExactly(type, "1.0", "log:7", "order-17", "1970-01-01T00:00:01Z", "an%20%22office%22", "7");
+                .containsExactly(
+                        type, "1.0", "log:7", "order-17", "1970-01-01T00:00:01Z", "an%20%22office%22", "7", "0", null);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {302, 307, 400, 503})
+    @ValueSource(ints = {401, 429, 503})
+    void shouldWaitForAServiceThatIsUnavailableAndQuoteNoText(int status) {
+        EntryPost post = post(LONG, exchange -> answer(exchange, status, "Main Street"));
+
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .isInstanceOf(HandlerUnavailableException.class)
+                .hasMessage("the service answered with status " + status);
+    }
+
+    @Test
+    void shouldKeepTheStartOfTheReasonOnOneLine() {
+        EntryPost post = post(LONG, exchange -> answer(exchange, 422, "Größe\r\n\u001b[2Jfehlt" + "x".repeat(1 << 20)));
+
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .isInstanceOf(Unhandled.class)
+                .message()
+                .startsWith("the service answered with status 422: Größe [2Jfehltxx")
+                .hasSizeLessThan(1_000);
+    }
+
+    @Test
+    void shouldReadTheTokenForEachRequestAndWaitWithoutOne() throws Exception {
+        EntryPost post = post(LONG, exchange -> answer(exchange, 200, "ok"));
+        for (String text : List.of("old", "new")) {
+            token = () -> Optional.of(text);
+            post.handle(new Entry("a"));
+        }
+        token = () -> {
+            throw new UncheckedIOException(new NoSuchFileException("service.token"));
+        };
+
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .isInstanceOf(HandlerUnavailableException.class)
+                .hasMessageContaining("service.token");
+        assertThat(headers).map(each -> each.getFirst("Authorization")).containsExactly("Bearer old", "Bearer new");
+    }
+
+    @Test
+    void shouldNameAClosedPort() {
+        EntryPost post = post(LONG, HttpExchange::close);
+        service.stop(0);
+
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .isInstanceOf(HandlerUnavailableException.class)
+                .hasMessageEndingWith("Connection refused");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://order_service:5000, order_service, 5000, /",
+        "HTTPS://shop/a%20b?c=ü, shop, 443, /a%20b?c=%C3%BC",
+        "'http://[::1]/orders#x', ::1, 80, /orders"
+    })
+    void shouldTakeAUrlApart(String text, String host, int port, String target) {
+        assertThat(ServiceUrl.parse(text))
+                .extracting(ServiceUrl::host, ServiceUrl::port, ServiceUrl::target)
+                .containsExactly(host, port, target);
+    }
+
+    /** The service closes each connection at its second request. */
+    @Test
+    void shouldRepeatARequestOnlyIfItsConnectionWasReused() throws Exception {
+        Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
+        EntryPost post = post(LONG, exchange -> {
+            if (connections.add(exchange.getRemoteAddress()) && !bodies.contains("crash")) {
+                answer(exchange, 200, "ok");
+            }
+            exchange.close();
+        });
+        post.handle(new Entry("a"));
+        post.handle(new Entry("b"));
+
+        assertThatThrownBy(() -> post.handle(new Entry("crash"))).isInstanceOf(Unhandled.class);
+        assertThat(bodies).containsExactly("a", "b", "b", "crash", "crash");
+    }
+
+    @Test
+    void shouldCountTheLastAttemptOfACrashOnlyForAnEntryThatWasAlone() throws Exception {
+        CountDownLatch both = new CountDownLatch(2);
+        EntryPost post = post(LONG, exchange -> {
+            both.countDown();
+            await().until(() -> both.getCount() == 0);
+            if (bodies.size() == 3) {
+                answer(exchange, 200, "ok");
+            }
+            exchange.close();
+        });
+        Entry good = new Entry("good");
+        Entry crash = new Entry("crash", "order-18", "", 8, 1_000, "log", 0, 1);
+
+        List<Future<Void>> results = threads.invokeAll(Stream.of(good, crash)
+                .<Callable<Void>>map(entry -> () -> {
+                    post.handle(entry);
+                    return null;
+                })
+                .toList());
+
+        assertThat(results)
+                .allSatisfy(result ->
+                        assertThatThrownBy(result::get).hasCauseInstanceOf(HandlerUnavailableException.class));
+        post.handle(good);
+        assertThatThrownBy(() -> post.handle(crash)).isInstanceOf(Unhandled.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldWaitForAScriptThatIsRemoved(boolean hasInterpreter) throws Exception {
+        Path script = script("#!/bin/sh\n[ \"$REPLICATEDLOG_GENERATION\" = 0 ]");
+        EntryProgram program = new EntryProgram(
+                hasInterpreter ? List.of("sh", script.toString()) : List.of(script.toString()),
+                System.getenv(),
+                limits(LONG));
+        program.handle(new Entry("a"));
+
+        Files.delete(script);
+
+        assertThatThrownBy(() -> program.handle(new Entry("a")))
+                .isInstanceOf(HandlerUnavailableException.class)
+                .hasMessageContaining(script.toString());
+        assertThatThrownBy(() -> run("exit 75", LONG, "a")).isInstanceOf(HandlerUnavailableException.class);
+    }
+
+    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+        exchange.sendResponseHeaders(status, 0);
+        try (OutputStream body = exchange.getResponseBody()) {
+            body.write(text.getBytes(UTF_8));
+        }
+    }
+
+    private static Limits limits(Duration time) {
+        return new Limits(time, 1, Set.of(75, 401));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {302, 307, 400, 500})
     void shouldFailAnyOtherStatusAndFollowNoRedirect(int status) {
         EntryPost post = post(LONG, exchange -> {
             exchange.getResponseHeaders().add("Location", "/elsewhere");
             exchange.sendResponseHeaders(status, -1);
         });
 
-        assertThatThrownBy(() -> post.handle(new Entry("a"))).hasMessageContaining("status " + status);
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .isInstanceOf(Unhandled.class)
+                .hasMessageContaining("status " + status);
         assertThat(bodies).hasSize(1);
     }
 
@@ -137,7 +301,7 @@ class ReceiversTest {
             })
     void shouldRefuseAMalformedUrl(String url) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new EntryPost(url, Optional.empty(), LONG))
+                .isThrownBy(() -> new EntryPost(url, Optional.empty(), token, limits(LONG)))
                 .withMessageNotContaining("secret");
     }
 
@@ -179,14 +343,14 @@ class ReceiversTest {
         Path script = script(text);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new EntryProgram(List.of(script.toString()), Map.of(), LONG))
+                .isThrownBy(() -> new EntryProgram(List.of(script.toString()), Map.of(), limits(LONG)))
                 .withMessageContaining(cause);
     }
 
     private void run(String text, Duration limit, String message) throws Exception {
         List<String> command = List.of(
                 script("#!/bin/sh\n" + text).toString(), folder.resolve("out").toString());
-        try (EntryProgram program = new EntryProgram(command, System.getenv(), limit)) {
+        try (EntryProgram program = new EntryProgram(command, System.getenv(), limits(limit))) {
             program.handle(new Entry(message));
         }
     }
@@ -202,6 +366,10 @@ class ReceiversTest {
             bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             answer.handle(exchange);
         });
-        return new EntryPost("http://127.0.0.1:" + service.getAddress().getPort(), Optional.empty(), limit);
+        return new EntryPost(
+                "http://127.0.0.1:" + service.getAddress().getPort(),
+                Optional.empty(),
+                () -> token.get(),
+                limits(limit));
     }
 }

@@ -48,7 +48,8 @@ record Assignment(String name, String streams) {
     static void requireStream(String stream) {
         if (!isStream(stream)) {
             throw new IllegalArgumentException("Invalid name of a stream \"" + stream
-                    + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..");
+                    + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or .."
+                    + (stream.contains("*") ? "; only a prefix has a *, as its last character" : ""));
         }
     }
 

@@ -10,6 +10,8 @@ import java.util.concurrent.CompletionStage;
  * <p>After a failure the consumer waits until all earlier entries are acknowledged. It then delivers the failed entry
  * again, alone. Afterwards it delivers all later entries again, also those that were acknowledged meanwhile.
  *
+ * <p>With {@link ConsumerOptions#parallel}, each stream has at most one open stage, and a failure repeats only its own entry.
+ *
  * <p>A rewind does not wait for open stages, so that it can free a consumer from one that never completes. Their results
  * and their output no longer count.
  */

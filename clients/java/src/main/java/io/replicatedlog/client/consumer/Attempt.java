@@ -40,9 +40,14 @@ final class Attempt implements Delivery {
      *
      * @param atMs the earliest time of the next attempt
      * @param why describes the last failure
+     * @param outages how often the handler was unavailable since that failure
      */
-    record Retry(int failures, long atMs, String why) {
+    record Retry(int failures, long atMs, String why, int outages) {
         static final Retry NONE = new Retry(0, Long.MIN_VALUE, "");
+
+        Retry(int failures, long atMs, String why) {
+            this(failures, atMs, why, 0);
+        }
     }
 
     /** @param place the offset of the entry; in a retry, that of its record in {@code failed:NAME} */

@@ -8,11 +8,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The entries that an instance has read and still needs. In the order of the log they are {@link #unsaved}, then
  * {@link #open}, then {@link #waiting}. Decides which entry the handler receives next, and which position may be stored.
+ *
+ * <p>With {@link ConsumerOptions#parallel}, the open entries are a window, and {@link Lanes} has those of them that are unhandled.
  *
  * <p>In a retry, the backlog reads {@code failed:NAME}, and all its offsets are those of the records there.
  *
@@ -38,6 +42,11 @@ final class Backlog {
     private static final long FIRST_RETRY_MS = 1_000;
     private static final long LAST_RETRY_MS = 60_000;
 
+    /** The waits for a handler that is unavailable. */
+    private static final long FIRST_PROBE_MS = 250;
+
+    private static final long LAST_PROBE_MS = 5_000;
+
     /** The most entries that are delivered alone after one take-over. Each one costs an append. */
     static final int MAX_SUSPECTS = 1_000;
 
@@ -56,8 +65,11 @@ final class Backlog {
     /** The acknowledged prefix, from its first entry with output that the log has not stored. */
     private final Deque<Attempt> unsaved = new ArrayDeque<>();
 
-    /** The delivered entries, from the first unacknowledged one. */
-    private final Deque<Attempt> open = new ArrayDeque<>();
+    /** By their place, the entries from the first unacknowledged one to the last delivered one. */
+    private final NavigableMap<Long, Attempt> open = new TreeMap<>();
+
+    /** Empty unless the consumer is parallel. */
+    private final Lanes lanes = new Lanes();
 
     private final Deque<Attempt> waiting = new ArrayDeque<>();
 
@@ -81,6 +93,18 @@ final class Backlog {
 
     /** The entries that were set aside since the last acknowledged one. */
     private long failedInARow;
+
+    private Outage outage = Outage.NONE;
+
+    /**
+     * A time in which the handler is unavailable. One entry at a time then probes the handler.
+     *
+     * @param why empty for no outage
+     * @param atMs the earliest time of the next probe
+     */
+    record Outage(String why, long atMs, int probes) {
+        static final Outage NONE = new Outage("", Long.MIN_VALUE, 0);
+    }
 
     /**
      * What one append can store.
@@ -145,15 +169,29 @@ final class Backlog {
     }
 
     private Attempt firstUnacknowledged() {
-        return open.isEmpty() ? waiting.peekFirst() : open.getFirst();
+        return open.isEmpty() ? waiting.peekFirst() : firstOpen();
+    }
+
+    private Attempt firstOpen() {
+        return open.firstEntry().getValue();
     }
 
     boolean hasUnacknowledged() {
         return firstUnacknowledged() != null;
     }
 
+    /** Returns whether the result of a delivered entry is pending. */
     boolean hasOpen() {
-        return !open.isEmpty();
+        return options.isParallel() ? lanes.running() > 0 : !open.isEmpty();
+    }
+
+    Outage outage() {
+        return outage;
+    }
+
+    /** Returns the time at which the wait of a failed entry ends. */
+    long retryDueMs(long nowMs) {
+        return options.isParallel() ? lanes.nextDueMs(nowMs) : retry().atMs();
     }
 
     boolean hasOutput() {
@@ -192,19 +230,44 @@ final class Backlog {
         }
     }
 
-    /** An entry that has failed is delivered alone, and after its wait. */
     boolean canTake(long nowMs) {
-        Attempt next = waiting.peekFirst();
-        if (next == null || unsaved.size() >= MAX_UNSAVED_ENTRIES || deliveredCharacters >= MAX_DELIVERED_CHARACTERS) {
+        if (outage != Outage.NONE && (hasOpen() || nowMs < outage.atMs())) {
             return false;
         }
+        return options.isParallel() ? canTakeFromLanes(nowMs) : canTakeNext(nowMs);
+    }
+
+    private boolean canOpen() {
+        return !waiting.isEmpty()
+                && open.size() < options.maxUnacknowledged()
+                && (open.isEmpty() || attemptsIfFatal() == 0)
+                && unsaved.size() < MAX_UNSAVED_ENTRIES
+                && deliveredCharacters < MAX_DELIVERED_CHARACTERS;
+    }
+
+    /** Widens the window only as far as it must. If output fills the memory, only the entry that holds the position up may begin. */
+    private boolean canTakeFromLanes(long nowMs) {
+        if (lanes.running() >= options.parallel()) {
+            return false;
+        }
+        while (lanes.next(nowMs) == null && canOpen()) {
+            lanes.add(openNext());
+        }
+        Attempt next = lanes.next(nowMs);
+        return next != null
+                && (deliveredCharacters < 2 * MAX_DELIVERED_CHARACTERS || next == firstOpen() && unsaved.isEmpty());
+    }
+
+    /** An entry that has failed is delivered alone, and after its wait. */
+    private boolean canTakeNext(long nowMs) {
+        if (!canOpen()) {
+            return false;
+        }
+        Attempt next = waiting.getFirst();
         if (open.isEmpty()) {
             return nowMs >= next.retry().atMs();
         }
-        return open.size() < options.maxUnacknowledged()
-                && next.attempt() == 1
-                && open.getFirst().attempt() == 1
-                && attemptsIfFatal() == 0;
+        return next.attempt() == 1 && firstOpen().attempt() == 1;
     }
 
     /**
@@ -225,7 +288,12 @@ final class Backlog {
         Attempt first = waiting.remove();
         waiting.addFirst(
                 first.again(new Retry(failures, Long.MIN_VALUE, "an attempt at " + first + " failed: " + FATAL)));
-        return attempts < options.attempts() ? Optional.empty() : fail(take(), FATAL, 0);
+        if (attempts < options.attempts()) {
+            return Optional.empty();
+        }
+        suspects =
+                options.isParallel() ? 0 : suspects; // the entry is found, and suspects cost a parallel consumer much
+        return fail(openNext(), FATAL, 0);
     }
 
     /** Returns the attempts that the first unacknowledged entry has used if it ends this instance; 0 unless it is a suspect. */
@@ -235,16 +303,35 @@ final class Backlog {
         return first != null && suspects > 0 && first.place() < suspectEnd ? Math.max(2, first.attempt()) : 0;
     }
 
-    Attempt take() {
-        Attempt next = waiting.remove();
-        waitingCharacters -= next.characters;
-        deliveredCharacters += next.characters;
-        open.add(next);
+    /** Must follow {@link #canTake}. */
+    Attempt take(long nowMs) {
+        if (!options.isParallel()) {
+            return openNext();
+        }
+        Attempt next = lanes.next(nowMs);
+        lanes.begin(next);
         return next;
     }
 
+    private Attempt openNext() {
+        Attempt next = waiting.remove();
+        waitingCharacters -= next.characters;
+        deliveredCharacters += next.characters;
+        open.put(next.place(), next);
+        return next;
+    }
+
+    /** Notes that the handler is done with an attempt. @return false if its result no longer counts */
+    private boolean end(Attempt attempt) {
+        if (options.isParallel()) {
+            lanes.end(attempt);
+        }
+        return attempt.state == State.OPEN;
+    }
+
     void acknowledge(Attempt attempt) {
-        if (attempt.state == State.OPEN) {
+        if (end(attempt)) {
+            outage = Outage.NONE;
             deliveredCharacters -= attempt.characters;
             attempt.seal();
             settle(attempt, State.ACKNOWLEDGED);
@@ -256,8 +343,8 @@ final class Backlog {
         suspects = Math.max(0, suspects - 1);
         failedInARow = state == State.GIVEN_UP ? failedInARow + 1 : 0;
         deliveredCharacters += attempt.characters;
-        while (!open.isEmpty() && open.getFirst().state != State.OPEN) {
-            Attempt first = open.remove();
+        while (!open.isEmpty() && firstOpen().state != State.OPEN) {
+            Attempt first = open.pollFirstEntry().getValue();
             handledEnd = first.place() + 1;
             unsaved.add(first);
         }
@@ -266,7 +353,11 @@ final class Backlog {
 
     /** @return describes the failure and what follows; empty if the attempt no longer counts */
     Optional<String> fail(Attempt attempt, String error, long nowMs) {
-        return attempt.state == State.OPEN ? Optional.of(retryOrGiveUp(attempt, error, nowMs)) : Optional.empty();
+        if (!end(attempt)) {
+            return Optional.empty();
+        }
+        outage = Outage.NONE;
+        return Optional.of(retryOrGiveUp(attempt, error, nowMs));
     }
 
     private String retryOrGiveUp(Attempt attempt, String error, long nowMs) {
@@ -285,25 +376,79 @@ final class Backlog {
 
     /** Takes an attempt back without counting it. */
     void excuse(Attempt attempt, long nowMs) {
-        if (attempt.state == State.OPEN) {
+        if (end(attempt)) {
             Retry before = attempt.retry();
             repeat(attempt, new Retry(before.failures(), nowMs + FIRST_RETRY_MS, before.why()));
         }
     }
 
-    private void repeat(Attempt attempt, Retry retry) {
-        while (open.getLast() != attempt) {
-            putBack(open.getLast().retry());
+    /**
+     * Takes an attempt back without counting it, and waits for the handler. In parallel, the entry waits longer than the others. So
+     * another stream gets the next probe, in case the handler is unavailable for only one.
+     *
+     * @return false if the attempt no longer counts
+     */
+    boolean await(Attempt attempt, String why, long nowMs) {
+        if (!end(attempt)) {
+            return false;
         }
-        putBack(retry);
+        outage = nowMs < outage.atMs() // the attempt began before the outage was known
+                ? outage
+                : new Outage(why, nowMs + probeWaitMs(outage.probes()), outage.probes() + 1);
+        Retry before = attempt.retry();
+        long atMs = options.isParallel() ? nowMs + 2 * probeWaitMs(before.outages()) : outage.atMs();
+        repeat(attempt, new Retry(before.failures(), atMs, before.why(), before.outages() + 1));
+        return true;
+    }
+
+    private static long probeWaitMs(int probes) {
+        return Math.min(LAST_PROBE_MS, FIRST_PROBE_MS << Math.min(probes, 16));
+    }
+
+    /** The later entries that have begun are repeated too; in parallel, only those of the same stream. */
+    private void repeat(Attempt attempt, Retry retry) {
+        if (!options.isParallel()) {
+            while (open.lastKey() > attempt.place()) {
+                putBack(open.lastEntry().getValue().retry());
+            }
+            putBack(retry);
+        } else if (attempt.state == State.OPEN) {
+            lanes.repeat(reopen(attempt, retry));
+        } else { // the log has refused its output
+            List<Attempt> ofStream = open.tailMap(attempt.place()).values().stream()
+                    .filter(later -> later.stream().equals(attempt.stream()))
+                    .toList();
+            lanes.replace(
+                    attempt.stream(),
+                    ofStream.stream()
+                            .map(later -> reopen(later, later == attempt ? retry : later.retry()))
+                            .toList());
+        }
+    }
+
+    /** Replaces an open attempt with a new one. */
+    private Attempt reopen(Attempt attempt, Retry retry) {
+        Attempt again = attempt.again(retry);
+        attempt.state = State.VOID;
+        deliveredCharacters += again.characters - attempt.characters;
+        open.put(again.place(), again);
+        return again;
     }
 
     /** Forgets an entry that waits for its next attempt. @return false if the entry is not the next one to deliver */
     boolean skip(FeedEvent.Entry entry) {
+        Optional<Attempt> inLane =
+                lanes.first(entry.stream()).filter(first -> first.entry().equals(entry));
+        if (inLane.isPresent()) {
+            lanes.removeFirst(entry.stream());
+            acknowledge(inLane.get());
+            return true;
+        }
         if (waiting.isEmpty() || !waiting.getFirst().entry().equals(entry)) {
             return false;
         }
         Attempt skipped = waiting.remove();
+        outage = Outage.NONE;
         waitingCharacters -= skipped.characters;
         if (open.isEmpty()) {
             handledEnd = skipped.place() + 1;
@@ -313,7 +458,7 @@ final class Backlog {
 
     /** Makes the last open entry wait again. */
     private void putBack(Retry retry) {
-        Attempt last = open.removeLast();
+        Attempt last = open.pollLastEntry().getValue();
         last.state = State.VOID;
         deliveredCharacters -= last.characters;
         waiting.addFirst(last.again(retry));
@@ -364,15 +509,14 @@ final class Backlog {
             separateEnd = batch.next();
             return Optional.empty();
         }
-        while (!unsaved.isEmpty()) {
-            open.addFirst(unsaved.removeLast());
-        }
+        unsaved.forEach(attempt -> open.put(attempt.place(), attempt));
+        unsaved.clear();
         handledEnd = first.place();
         return Optional.of(retryOrGiveUp(first, "the log refuses its output: " + error, nowMs));
     }
 
     /** Ignores the results of all attempts that are under way. */
     void abandon() {
-        open.forEach(attempt -> attempt.state = State.VOID);
+        open.values().forEach(attempt -> attempt.state = State.VOID);
     }
 }

@@ -13,22 +13,29 @@ public final class ConsumerOptions {
 
     static final Duration MAX_LEASE = Duration.ofHours(1);
 
+    private static final int MAX_PARALLEL = 1_000;
+
     private final long leaseMs;
     private final int attempts;
+
+    /** 0 for the default. */
     private final int maxUnacknowledged;
+
+    private final int parallel;
     private final boolean isOnDemand;
     private final long closeTimeoutMs;
 
     /** Creates the default options. */
     public ConsumerOptions() {
-        this(15_000, Integer.MAX_VALUE, 256, false, 10_000);
+        this(15_000, Integer.MAX_VALUE, 0, 1, false, 10_000);
     }
 
     private ConsumerOptions(
-            long leaseMs, int attempts, int maxUnacknowledged, boolean isOnDemand, long closeTimeoutMs) {
+            long leaseMs, int attempts, int maxUnacknowledged, int parallel, boolean isOnDemand, long closeTimeoutMs) {
         this.leaseMs = leaseMs;
         this.attempts = attempts;
         this.maxUnacknowledged = maxUnacknowledged;
+        this.parallel = parallel;
         this.isOnDemand = isOnDemand;
         this.closeTimeoutMs = closeTimeoutMs;
     }
@@ -43,35 +50,50 @@ public final class ConsumerOptions {
         if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(MAX_LEASE) > 0) {
             throw new IllegalArgumentException("Invalid lease " + time + ": expected 1 s to 1 h");
         }
-        return new ConsumerOptions(time.toMillis(), attempts, maxUnacknowledged, isOnDemand, closeTimeoutMs);
+        return new ConsumerOptions(time.toMillis(), attempts, maxUnacknowledged, parallel, isOnDemand, closeTimeoutMs);
     }
 
     /**
      * Sets how often an instance tries an entry. After the last failure the consumer records the entry in the stream
      * {@code failed:NAME}, and continues. An entry that ends the process is set aside, too, but not before it has done so twice.
-     * Failures during a stop do not count. Default: no limit.
+     * Failures during a stop do not count, nor does a {@link HandlerUnavailableException}. Default: no limit.
      *
      * @throws IllegalArgumentException if the number is less than 1
      */
     public ConsumerOptions attempts(int limit) {
         return new ConsumerOptions(
-                leaseMs, requirePositive("attempts", limit), maxUnacknowledged, isOnDemand, closeTimeoutMs);
+                leaseMs, requirePositive("attempts", limit), maxUnacknowledged, parallel, isOnDemand, closeTimeoutMs);
     }
 
     /**
-     * Sets how many entries an {@link AsyncEntryHandler} receives from the oldest unacknowledged one on. Default: 256.
+     * Sets how many entries an {@link AsyncEntryHandler} or a {@link #parallel} handler receives from the oldest unacknowledged one on.
+     * Default: 256; in parallel 10,000.
      * Large messages lower the number: together they have at most about 8 million characters.
      *
      * @throws IllegalArgumentException if the number is less than 1
      */
     public ConsumerOptions maxUnacknowledged(int entries) {
         return new ConsumerOptions(
-                leaseMs, attempts, requirePositive("maxUnacknowledged", entries), isOnDemand, closeTimeoutMs);
+                leaseMs, attempts, requirePositive("maxUnacknowledged", entries), parallel, isOnDemand, closeTimeoutMs);
+    }
+
+    /**
+     * Sets how many streams the consumer handles at once. The handler then runs on several threads. Within a stream, an entry begins only
+     * when the one before has been acknowledged or set aside. A failing entry delays only its own stream, until the others are
+     * {@link #maxUnacknowledged} entries ahead. The next owner may repeat that many entries. Default: 1, in the order of the log.
+     *
+     * @throws IllegalArgumentException if the number is not between 1 and 1,000
+     */
+    public ConsumerOptions parallel(int streams) {
+        if (streams < 1 || streams > MAX_PARALLEL) {
+            throw new IllegalArgumentException("Invalid parallel: expected 1 to " + MAX_PARALLEL + ", not " + streams);
+        }
+        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, streams, isOnDemand, closeTimeoutMs);
     }
 
     /** Makes the consumer call its handler only as often as {@link LogConsumer#request} has allowed. */
     public ConsumerOptions onDemand() {
-        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, true, closeTimeoutMs);
+        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, parallel, true, closeTimeoutMs);
     }
 
     /**
@@ -84,7 +106,7 @@ public final class ConsumerOptions {
         if (limit.isNegative() || limit.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException("Invalid closeTimeout " + limit + ": expected 0 to 1 h");
         }
-        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, isOnDemand, limit.toMillis());
+        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, parallel, isOnDemand, limit.toMillis());
     }
 
     private static int requirePositive(String option, int value) {
@@ -103,7 +125,15 @@ public final class ConsumerOptions {
     }
 
     int maxUnacknowledged() {
-        return maxUnacknowledged;
+        return maxUnacknowledged > 0 ? maxUnacknowledged : isParallel() ? 10_000 : 256;
+    }
+
+    int parallel() {
+        return parallel;
+    }
+
+    boolean isParallel() {
+        return parallel > 1;
     }
 
     boolean isOnDemand() {

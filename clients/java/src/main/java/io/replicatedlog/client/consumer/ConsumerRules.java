@@ -9,9 +9,13 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.consumer.Attempt.State;
 import io.replicatedlog.client.consumer.Backlog.Batch;
+import io.replicatedlog.client.consumer.StoredPosition.Remarks;
 import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.logging.Level;
 
 /**
@@ -62,6 +66,8 @@ final class ConsumerRules {
     /** The least time between two warnings about a lasting state. */
     private static final long WARNING_PERIOD_MS = 30_000;
 
+    private static final String WAITS = "waits for its handler, and counts no attempt: ";
+
     private final Assignment assignment;
     private final ConsumerOptions options;
     private final String self;
@@ -107,14 +113,18 @@ final class ConsumerRules {
     private Backlog backlog;
     private long demand;
 
-    /** The attempt for which the handler runs, also if it no longer counts; {@code null} for none. */
-    private Attempt handling;
+    /** The attempts for which the handler runs, also if they no longer count. */
+    private final Set<Attempt> handling = new LinkedHashSet<>();
+
+    /** Set while those are attempts of an earlier backlog. No new attempt may run beside one of its own stream. */
+    private boolean isHandlingStale;
 
     /** The time at which an operator has made {@link #handling} void; otherwise {@link #NEVER}. */
     private long overruledMs = NEVER;
 
     private boolean isHandlerInterrupted;
     private boolean hasWarnedOfLoop;
+    private boolean hasWarnedOfOutage;
 
     /** The pending read or append; {@code null} for none. The answers to other requests are ignored. */
     private Request request;
@@ -190,7 +200,8 @@ final class ConsumerRules {
             append();
         }
         subscribe();
-        isDue(backlog.retry().atMs());
+        isDue(backlog.retryDueMs(nowMs));
+        isDue(backlog.outage().atMs());
         warnOfLastingState();
         return dueMs;
     }
@@ -251,11 +262,16 @@ final class ConsumerRules {
         }
         return !isOverruled() // silence lets a standby continue
                 && (backlog.hasOutput() && isDue(storedSeenMs + OUTPUT_PAUSE_MS)
-                        || backlog.handledEnd() > storedPlace() && isDue(sentMs + POSITION_PERIOD_MS)
+                        || (backlog.handledEnd() > storedPlace() || hasOtherWait())
+                                && isDue(sentMs + POSITION_PERIOD_MS)
                         || backlog.hasUnacknowledged() && isDue(leaseStartMs + options.leaseMs() / 3)
                         || lostBelow > 0
                         || !namesSuspect()
                         || isRefreshDue());
+    }
+
+    private boolean hasOtherWait() {
+        return !stored.remarks().waiting().equals(new Remarks(backlog.outage().why(), 0).waiting());
     }
 
     /** Returns the stored position in the offsets of the backlog. */
@@ -285,7 +301,8 @@ final class ConsumerRules {
                         options.leaseMs(),
                         serial,
                         owner.isEmpty() ? 0 : attemptsIfFatal(batch),
-                        setbacksAfter(batch))
+                        setbacksAfter(batch),
+                        new Remarks(backlog.outage().why(), takeOversAfter(batch)))
                 .toJson();
         Request sent = new Request(nowMs);
         request = sent;
@@ -303,6 +320,31 @@ final class ConsumerRules {
             return batch.isAll() ? backlog.attemptsIfFatal() : 0;
         }
         return batch.next() == storedPlace() ? stored.attempts() : 0; // a take-over keeps the count
+    }
+
+    private int takeOversAfter(Batch batch) {
+        if (!options.isParallel() || batch.next() != storedPlace() || backlog.outage() != Backlog.Outage.NONE) {
+            return 0;
+        }
+        return stored.remarks().takeOvers() + (mayHaveEndedOwner() ? 1 : 0);
+    }
+
+    /** Returns whether an entry may have ended the owner of {@link #stored}. An unavailable handler has begun none. */
+    private boolean mayHaveEndedOwner() {
+        return stored != null
+                && !isOwner()
+                && !stored.owner().isEmpty()
+                && !wasIdle()
+                && stored.remarks().waiting().isEmpty();
+    }
+
+    /**
+     * Suspects are delivered alone, so a parallel owner looks for them only if its predecessor has not moved the position either. An entry
+     * that ends each owner soon leads to that.
+     */
+    private boolean hasSuspects() {
+        return options.attempts() < Integer.MAX_VALUE
+                && (!options.isParallel() || stored.remarks().takeOvers() > 1 || stored.attempts() > 0);
     }
 
     private Setbacks setbacksAfter(Batch batch) {
@@ -408,7 +450,7 @@ final class ConsumerRules {
         }
         boolean wasOwner = isOwner();
         String formerOwner = stored == null ? "" : stored.owner();
-        boolean mayHaveEndedOwner = !wasOwner && !formerOwner.isEmpty() && !wasIdle();
+        boolean mayHaveEndedOwner = mayHaveEndedOwner();
         expected = new Bookmark(expected.logId(), offset + 1);
         request = null; // a pending append is this entry, or comes too late
         if (maySubscribe) { // no read is needed any more
@@ -432,7 +474,7 @@ final class ConsumerRules {
             hasSeenPosition = true;
             continueAtStored(wasOwner);
             reportOwner(wasOwner, formerOwner);
-            if (isOwner() && stored.serial() > 0 && mayHaveEndedOwner && options.attempts() < Integer.MAX_VALUE) {
+            if (isOwner() && stored.serial() > 0 && mayHaveEndedOwner && hasSuspects()) {
                 backlog.suspect(offset, stored.attempts()).ifPresent(text -> warnOfEntry(text, null));
             }
         }
@@ -567,7 +609,7 @@ final class ConsumerRules {
     /** Turns to the failed entries once the position has all that the handler has done. */
     private void startRetry() {
         if (isRetryDue()
-                && handling == null
+                && handling.isEmpty()
                 && !backlog.hasOpen()
                 && !backlog.hasOutput()
                 && backlog.handledEnd() <= stored.next()
@@ -583,6 +625,8 @@ final class ConsumerRules {
     private void restart(long generation, long from, long retryUntil) {
         entries = cancel(entries);
         backlog.abandon();
+        isHandlingStale = !handling.isEmpty();
+        hasWarnedOfOutage = false;
         backlog = new Backlog(assignment, options, generation, from, retryUntil);
         mustCheckStart = false;
         unreportedLoss = null;
@@ -683,7 +727,8 @@ final class ConsumerRules {
         return isOwner()
                 && nowMs < leaseStartMs + options.leaseMs() * 2 / 3
                 && !isStopping()
-                && handling == null
+                && handling.size() < options.parallel()
+                && !isHandlingStale
                 && !isRetryDue()
                 && namesSuspect()
                 && demand > 0
@@ -700,28 +745,31 @@ final class ConsumerRules {
             return null;
         }
         demand -= demand == Long.MAX_VALUE ? 0 : 1;
-        handling = backlog.take();
-        return handling;
+        Attempt next = backlog.take(nowMs);
+        handling.add(next);
+        return next;
     }
 
     /** @return false if the instance has stopped waiting for this call of the handler */
     boolean returned(Attempt attempt) {
-        if (handling != attempt) {
+        if (!handling.remove(attempt)) {
             return false;
         }
-        handling = null;
-        overruledMs = NEVER;
-        isHandlerInterrupted = false;
+        if (handling.isEmpty()) {
+            isHandlingStale = false;
+            overruledMs = NEVER;
+            isHandlerInterrupted = false;
+        }
         return true;
     }
 
-    /** Returns the attempt for which the instance waits to return; {@code null} for none. */
-    Attempt handling() {
-        return handling;
+    /** Returns the attempts for which the instance waits to return. */
+    List<Attempt> handling() {
+        return List.copyOf(handling);
     }
 
     private void overruleHandler() {
-        overruledMs = handling == null ? NEVER : Math.min(overruledMs, world.nowMs());
+        overruledMs = handling.isEmpty() ? NEVER : Math.min(overruledMs, world.nowMs());
     }
 
     private boolean isOverruled() {
@@ -737,13 +785,13 @@ final class ConsumerRules {
             isHandlerInterrupted = true;
             report(
                     WARNING,
-                    "interrupts its handler at " + handling + ", because an operator has moved the position",
+                    "interrupts its handler at " + handling().get(0) + ", because an operator has moved the position",
                     null);
             world.interruptHandler();
         }
         if (isOverruled() && isDue(overruledMs + 2 * options.leaseMs())) {
-            report(WARNING, "no longer waits for its handler at " + handling, null);
-            returned(handling);
+            report(WARNING, "no longer waits for its handler at " + handling().get(0), null);
+            handling().forEach(this::returned);
         }
     }
 
@@ -777,6 +825,13 @@ final class ConsumerRules {
         });
     }
 
+    /** The handler cannot work on any entry now. */
+    void await(Attempt attempt, String why) {
+        if (backlog.await(attempt, why, world.nowMs())) {
+            world.ifErased(attempt.entry(), () -> skipErased(attempt.entry()));
+        }
+    }
+
     /** An erasure must also end the attempts with the copy that this instance has read before. */
     private void skipErased(FeedEvent.Entry entry) {
         if (backlog.skip(entry)) {
@@ -800,7 +855,7 @@ final class ConsumerRules {
 
     /** Returns whether a stop no longer waits for the handler. */
     private boolean isDrained() {
-        if (isStopping() && handling == null && !backlog.hasOpen()) {
+        if (isStopping() && handling.isEmpty() && !backlog.hasOpen()) {
             drainUntilMs = Math.min(drainUntilMs, nowMs);
         }
         return isDue(drainUntilMs);
@@ -876,8 +931,13 @@ final class ConsumerRules {
             progressPosition = backlog.position();
             progressMs = nowMs;
         }
+        if (hasWarnedOfOutage && backlog.outage() == Backlog.Outage.NONE) {
+            hasWarnedOfOutage = false;
+            report(WARNING, "continues after the wait for its handler", null);
+        }
         String why = lastingState();
         if (why != null && isDue(warnedMs + WARNING_PERIOD_MS)) {
+            hasWarnedOfOutage |= why.startsWith(WAITS);
             warnedMs = nowMs;
             isDue(warnedMs + WARNING_PERIOD_MS);
             report(WARNING, why, null);
@@ -895,6 +955,9 @@ final class ConsumerRules {
         }
         if (readProblem != null || appendProblem != null) {
             return readProblem != null ? readProblem : appendProblem;
+        }
+        if (backlog.outage() != Backlog.Outage.NONE) {
+            return WAITS + backlog.outage().why();
         }
         if (isOwner()
                 && progressPosition >= 0

@@ -90,6 +90,15 @@ public final class Consumers {
         }
     }
 
+    /** Returns why the handler of a consumer's owner is {@linkplain HandlerUnavailableException unavailable}, as of its newest position. */
+    public Optional<String> outage(String name) {
+        return await(log.stream(Assignment.POSITIONS + name).readLast()).entries().stream()
+                .flatMap(entry -> StoredPosition.parse(entry.offset(), entry.message()).stream())
+                .map(stored -> stored.remarks().waiting())
+                .filter(why -> !why.isEmpty())
+                .findAny();
+    }
+
     private static ConsumerReport invalid(String name, String why) {
         return new ConsumerReport(
                 new ConsumerStatus(name, "", "", -1, 0, Optional.empty(), false), 0, false, Optional.of(why));

@@ -31,7 +31,7 @@ public interface Delivery {
      * the consumer's name, the {@linkplain #logId id of the log} and the generation. It changes that row in the same
      * transaction as its data, and ignores an entry whose offset is not higher. Each entry then takes effect once.
      * An {@link AsyncEntryHandler} needs {@link ConsumerOptions#maxUnacknowledged} 1 for this: otherwise a later entry
-     * can raise the row while an earlier one fails.
+     * can raise the row while an earlier one fails. A {@linkplain ConsumerOptions#parallel parallel} handler keeps such a row for each stream.
      */
     long generation();
 

@@ -13,7 +13,7 @@ public interface LogConsumer extends AutoCloseable {
     boolean isActive();
 
     /**
-     * Returns why the consumer makes no progress, for a health check: the latest entry has failed or was set aside, the log cannot be reached or
+     * Returns why the consumer makes no progress, for a health check: the latest entry has failed or was set aside, the handler is unavailable, the log cannot be reached or
      * does not store the position, or the consumer has {@linkplain #ended ended} with a failure. Sends no request.
      */
     Optional<String> failure();

@@ -17,6 +17,7 @@ import io.replicatedlog.client.internal.threads.FullHeap;
 import io.replicatedlog.client.internal.threads.HandlerThreads;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ import java.util.logging.Logger;
 
 /**
  * Runs {@link ConsumerRules} with a real client and a real clock. The consumer's own thread is the timer, and sends the
- * requests. Threads of the client bring answers and events. One thread at a time calls the handler.
+ * requests. Threads of the client bring answers and events. One thread at a time calls the handler, unless the consumer is parallel.
  *
  * <p>Thread-safe: one lock guards the rules and all fields. The lock is free while the handler, a request or the logger runs.
  */
@@ -59,6 +60,7 @@ final class RunningConsumer implements LogConsumer {
     private final Assignment assignment;
     private final Supplier<LogClient> clients;
     private final int attempts;
+    private final boolean isParallel;
     private final Executor executor;
     private final boolean isAnyThreadAllowed;
     private final AsyncEntryHandler handler;
@@ -82,8 +84,11 @@ final class RunningConsumer implements LogConsumer {
     /** Set while the executor has a task that will call the handler. */
     private boolean isDispatched;
 
-    /** The thread of the latest call of the handler, until that call returns; otherwise {@code null}. */
-    private volatile Thread handlerThread;
+    /** The calls of the handler that have not returned. */
+    private final Map<Attempt, Thread> calls = new HashMap<>();
+
+    /** Set from the warning that the log is unreachable until the line that it is back. */
+    private boolean isCutOff;
 
     /** Replaced by the consumer's thread after the heap was full. */
     private volatile LogClient log;
@@ -114,7 +119,8 @@ final class RunningConsumer implements LogConsumer {
         this.log = clients.get();
         this.attempts = options.attempts();
         this.executor = executor;
-        this.isAnyThreadAllowed = isAnyThreadAllowed;
+        this.isParallel = options.isParallel();
+        this.isAnyThreadAllowed = isAnyThreadAllowed && !isParallel;
         this.handler = handler;
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
     }
@@ -150,6 +156,7 @@ final class RunningConsumer implements LogConsumer {
                     recover();
                 }
                 wakeMs = advance();
+                watchConnection();
                 if (mustDispatch()) {
                     tasks.add(this::dispatch);
                 }
@@ -166,15 +173,27 @@ final class RunningConsumer implements LogConsumer {
         }
     }
 
+    /** An idle consumer sends no request, so only its subscription shows that the log is gone. */
+    private void watchConnection() {
+        Follower follower = positions;
+        if (follower == null || follower.ended().toCompletableFuture().isDone()) {
+            return;
+        }
+        Optional<String> why = follower.failure();
+        if (why.isPresent() != isCutOff) {
+            isCutOff = why.isPresent();
+            String line = why.map(cause -> "cannot reach the log: " + cause).orElse("reaches the log again");
+            tasks.add(() -> LOG.logp(Level.WARNING, LOG.getName(), null, "Consumer " + name() + " " + line));
+        }
+    }
+
     /** Any thread of the client may have lost a step for lack of memory. */
     private void recover() {
         LogClient doubtful = log;
         log = clients.get();
         tasks.add(doubtful::close);
         rules.recover("the heap of this process was full");
-        if (handlerThread == null) {
-            rules.returned(rules.handling());
-        }
+        rules.handling().stream().filter(attempt -> !calls.containsKey(attempt)).forEach(rules::returned);
         isDispatched = false;
     }
 
@@ -274,13 +293,17 @@ final class RunningConsumer implements LogConsumer {
 
     /** Tells the rules of an event. @return the attempt for which the caller must call the handler; {@code null} for none */
     private Attempt take(Runnable event) {
-        return locked(() -> {
+        Attempt taken = locked(() -> {
             Attempt next = apply(event) && !isDispatched ? rules.deliver() : null;
             if (next != null) {
-                handlerThread = Thread.currentThread();
+                calls.put(next, Thread.currentThread());
             }
             return next;
         });
+        if (taken != null && isParallel) {
+            change(() -> {}); // another thread takes the next entry
+        }
+        return taken;
     }
 
     /** @return true if the handler has acknowledged the entry by returning */
@@ -294,16 +317,16 @@ final class RunningConsumer implements LogConsumer {
         } catch (Throwable e) {
             settle(attempt, e);
         } finally {
-            leaveHandler();
+            leaveHandler(attempt);
         }
         return false;
     }
 
     /** Under the lock, so that no interrupt of this consumer reaches the thread afterwards. */
-    private void leaveHandler() {
+    private void leaveHandler(Attempt attempt) {
         lock.lock();
         try {
-            handlerThread = handlerThread == Thread.currentThread() ? null : handlerThread;
+            calls.remove(attempt);
         } finally {
             lock.unlock();
         }
@@ -318,6 +341,11 @@ final class RunningConsumer implements LogConsumer {
         Throwable cause = unwrap(failure);
         String error = describe(cause);
         attempt.refuseOutput();
+        Optional<String> outage = HandlerUnavailableException.reasonIn(cause);
+        if (outage.isPresent()) {
+            change(() -> rules.await(attempt, outage.get()));
+            return;
+        }
         boolean isStopping =
                 attempt.attempt() >= attempts && executor instanceof HandlerThreads threads && threads.isStopping();
         change(() -> rules.fail(attempt, error, cause, isStopping));
@@ -372,7 +400,7 @@ final class RunningConsumer implements LogConsumer {
     @Override
     public void close() {
         stop();
-        if (Thread.currentThread() != handlerThread) {
+        if (!locked(() -> calls.containsValue(Thread.currentThread()))) {
             try {
                 ended.get();
             } catch (ExecutionException e) {
@@ -403,9 +431,7 @@ final class RunningConsumer implements LogConsumer {
 
         @Override
         public void interruptHandler() {
-            if (handlerThread != null) {
-                handlerThread.interrupt();
-            }
+            calls.values().forEach(Thread::interrupt);
         }
 
         @Override

@@ -29,7 +29,8 @@ record StoredPosition(
         long leaseMs,
         long serial,
         int attempts,
-        Setbacks setbacks) {
+        Setbacks setbacks,
+        Remarks remarks) {
 
     /** Any writer can store a position, and log lines and tables show its texts. */
     private static final Pattern PRINTABLE = Pattern.compile("\\p{Graph}{0,300}");
@@ -52,6 +53,41 @@ record StoredPosition(
         }
     }
 
+    /**
+     * What an owner tells operators and its successor. Other writers may drop these members, and a wrong one is ignored.
+     *
+     * @param waiting why the handler is unavailable; empty if it is not
+     * @param takeOvers the parallel owners that have followed a silent one since the position last moved
+     */
+    record Remarks(String waiting, int takeOvers) {
+        static final Remarks NONE = new Remarks("", 0);
+
+        /** As JSON, a character takes at most two. The server accepts a position of 2,000. */
+        private static final int MAX_CHARACTERS = 300;
+
+        private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]+");
+
+        Remarks {
+            waiting = waiting.isEmpty()
+                    ? waiting
+                    : UNPRINTABLE
+                            .matcher(waiting.substring(0, Math.min(waiting.length(), MAX_CHARACTERS)))
+                            .replaceAll(" ");
+        }
+    }
+
+    StoredPosition(
+            String streams,
+            long next,
+            long generation,
+            String owner,
+            long leaseMs,
+            long serial,
+            int attempts,
+            Setbacks setbacks) {
+        this(streams, next, generation, owner, leaseMs, serial, attempts, setbacks, Remarks.NONE);
+    }
+
     /** A position that no instance has stored. */
     static StoredPosition initial(String streams, long next, long generation, String owner, Setbacks setbacks) {
         return new StoredPosition(streams, next, generation, owner, 0, 0, 0, setbacks);
@@ -68,7 +104,7 @@ record StoredPosition(
 
     /** Returns this position as an operator changes it. */
     StoredPosition with(Setbacks changed) {
-        return new StoredPosition(streams, next, generation, owner, leaseMs, 0, attempts, changed);
+        return new StoredPosition(streams, next, generation, owner, leaseMs, 0, attempts, changed, remarks);
     }
 
     /** An entry that is no position, and so stops all instances. The newest position is at {@code from} or behind it. */
@@ -125,7 +161,10 @@ record StoredPosition(
                         number(json, "failed", offset),
                         retried,
                         retryUntil > retried ? retryUntil : 0,
-                        number(json, "lostBelow", offset)));
+                        number(json, "lostBelow", offset)),
+                owner.isEmpty()
+                        ? Remarks.NONE
+                        : new Remarks(json.getString("waiting", ""), json.getInt("takeOvers", 0)));
     }
 
     private static Optional<JsonObject> object(String message) {
@@ -166,6 +205,10 @@ record StoredPosition(
         json.add("generation", generation);
         if (!owner.isEmpty()) {
             json.add("owner", owner).add("leaseMs", leaseMs).add("serial", serial);
+            addUnlessZero(json, "takeOvers", remarks.takeOvers());
+            if (!remarks.waiting().isEmpty()) {
+                json.add("waiting", remarks.waiting());
+            }
         }
         addUnlessZero(json, "attempts", attempts);
         addUnlessZero(json, "failed", setbacks.failed());

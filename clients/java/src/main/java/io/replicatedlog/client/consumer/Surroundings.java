@@ -24,7 +24,7 @@ interface Surroundings {
     /** Returns the time since 1970, by a clock that may be wrong. */
     long wallClockMs();
 
-    /** Asks the running handler to end. */
+    /** Asks the running calls of the handler to end. */
     void interruptHandler();
 
     /** Asks the log about an entry, and runs the action if the entry is erased. A failed request has no effect. */
@@ -41,7 +41,7 @@ interface Surroundings {
     void append(
             List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure);
 
-    /** Returns why the pending append has no answer, if that is known. */
+    /** Returns why the pending request has no answer, if that is known. */
     Optional<String> whyLate();
 
     /**

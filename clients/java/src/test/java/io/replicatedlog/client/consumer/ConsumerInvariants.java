@@ -19,6 +19,11 @@ final class ConsumerInvariants {
 
     static final String NO_GAP = "no gap";
     static final String ORDER = "the order";
+    static final String STREAM_ORDER = "an entry begins after the one before in its stream";
+    static final String WINDOW = "a parallel consumer stays within its limits";
+    static final String OWN_STREAM = "a failing entry delays only its own stream";
+    static final String UNCOUNTED = "an unavailable handler uses no attempt";
+    static final String EXPLAINED = "an operator sees why a consumer waits";
     static final String ONE_WRITER = "one owner writes positions";
     static final String ONE_ACTIVE = "one instance delivers";
     static final String OUTPUT_ONCE = "output is stored once";
@@ -47,6 +52,12 @@ final class ConsumerInvariants {
 
     private final Set<Key> withOutput = new HashSet<>();
 
+    /** The attempts whose handler has not finished. */
+    private final Map<Attempt, SimulatedInstance> running = new HashMap<>();
+
+    /** The numbers of the attempts that have found the handler unavailable, until the next delivery. */
+    private final Map<Key, Integer> excused = new HashMap<>();
+
     ConsumerInvariants(Timeline time, SimulatedLog log) {
         this.time = time;
         this.log = log;
@@ -73,6 +84,15 @@ final class ConsumerInvariants {
     void delivered(SimulatedInstance instance, Attempt attempt) {
         unfailed.put(key(instance, attempt), attempt);
         withOutput.remove(key(instance, attempt));
+        Integer before = excused.remove(key(instance, attempt));
+        check(
+                UNCOUNTED,
+                before == null || attempt.attempt() <= before || instance.options.attempts() < Integer.MAX_VALUE,
+                () -> attempt + " has attempt " + attempt.attempt());
+        if (instance.options.isParallel()) {
+            checkRunning(instance, attempt);
+        }
+        running.put(attempt, instance);
         if (!attempt.logId().equals(log.id)) {
             return; // the instance cannot know yet
         }
@@ -86,7 +106,12 @@ final class ConsumerInvariants {
         if (last.isEmpty() || last.get().generation() != attempt.generation()) {
             return;
         }
-        for (long earlier : offsets(Math.max(log.start, last.get().next()), attempt.offset())) {
+        List<Long> earlierOffsets = offsets(Math.max(log.start, last.get().next()), attempt.offset());
+        if (instance.options.isParallel()) {
+            checkUnhandled(instance, attempt, earlierOffsets);
+            return;
+        }
+        for (long earlier : earlierOffsets) {
             Key key = new Key(instance.name, log.id, attempt.generation(), earlier);
             check(
                     ORDER,
@@ -95,7 +120,49 @@ final class ConsumerInvariants {
         }
     }
 
+    /** A stage that no longer counts may never complete, and the instance gives a hanging call up. */
+    private void checkRunning(SimulatedInstance instance, Attempt attempt) {
+        List<Attempt> others = running.keySet().stream()
+                .filter(other -> running.get(other) == instance)
+                .filter(other -> other.state == Attempt.State.OPEN
+                        || instance.rules.handling().contains(other))
+                .toList();
+        check(
+                STREAM_ORDER,
+                others.stream().noneMatch(other -> other.stream().equals(attempt.stream())),
+                () -> attempt + " begins beside " + others);
+        check(WINDOW, others.size() < instance.options.parallel(), () -> attempt + " begins beside " + others);
+    }
+
+    private void checkUnhandled(SimulatedInstance instance, Attempt attempt, List<Long> earlier) {
+        List<Long> unhandled = earlier.stream()
+                .filter(offset -> !handled.contains(new Key(instance.name, log.id, attempt.generation(), offset)))
+                .filter(offset -> instance.reports.stream()
+                        .noneMatch(text -> text.contains(" at offset " + offset + " of") && text.contains("goes to")))
+                .toList();
+        check(
+                STREAM_ORDER,
+                unhandled.stream()
+                        .noneMatch(offset ->
+                                log.entries.get(offset.intValue()).stream().equals(attempt.stream())),
+                () -> instance.name + " delivers " + attempt + " before " + unhandled);
+        check(
+                WINDOW,
+                unhandled.isEmpty()
+                        || earlier.size() - earlier.indexOf(unhandled.get(0)) < instance.options.maxUnacknowledged(),
+                () -> instance.name + " delivers " + attempt + " far ahead of " + unhandled);
+    }
+
+    void foundUnavailable(SimulatedInstance instance, Attempt attempt) {
+        running.remove(attempt);
+        unfailed.remove(key(instance, attempt), attempt);
+        if (attempt.state == Attempt.State.OPEN) {
+            excused.put(key(instance, attempt), attempt.attempt());
+        }
+    }
+
     void finished(SimulatedInstance instance, Attempt attempt, boolean isSuccess) {
+        running.remove(attempt);
         Key key = key(instance, attempt);
         if (isSuccess || attempt.attempt() >= instance.options.attempts() && !instance.isStopping) {
             handled.add(key);

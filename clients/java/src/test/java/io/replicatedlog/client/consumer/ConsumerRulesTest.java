@@ -99,6 +99,44 @@ class ConsumerRulesTest {
     }
 
     @Test
+    void shouldStayParallelAfterATakeOver() {
+        handlerMs = 200;
+        ConsumerOptions options = DEFAULTS.parallel(16).attempts(3);
+        IntStream.range(0, 4_000).forEach(i -> log.append("order-" + i % 100, "good"));
+        SimulatedInstance owner = start("a", options);
+        start("b", options);
+        time.pass(5_000);
+
+        owner.isKilled = true;
+        time.pass(15_000 + 4_000 / 16 * handlerMs);
+
+        invariants.checkCaughtUp("80 entries a second");
+    }
+
+    @Test
+    void shouldContinueWithOtherStreamsIfTheHandlerIsUnavailableForOne() {
+        SimulatedInstance owner = start("a", DEFAULTS.parallel(2).attempts(1));
+        owner.handler = (self, attempt) -> {
+            if ("order-0".equals(attempt.stream())) {
+                self.findUnavailable(attempt, 1);
+            } else {
+                delivered.add(attempt);
+                self.finish(attempt, 1, true);
+            }
+        };
+        log.append("order-0", "of a tenant without a database");
+        time.pass(60_000);
+        assertThat(owner.rules.failure())
+                .contains("Consumer billing waits for its handler, and counts no attempt: no database");
+
+        order("good");
+        time.pass(5_100);
+
+        assertThat(messages()).containsExactly("good");
+        assertThat(log.of("failed:billing")).isEmpty();
+    }
+
+    @Test
     void shouldCountFailedEntriesAndDeliverThemAgain() {
         SimulatedInstance owner = start("a", DEFAULTS.attempts(1));
         List.of("bad 1", "bad 2").forEach(this::order);

@@ -35,6 +35,7 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
     private final boolean hasOutput;
     private final boolean isAsync;
     private final int attempts;
+    private final int parallel;
 
     /** One of so many messages is late or lost. */
     private final int rarity;
@@ -42,6 +43,10 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
     /** The message of an entry that ends the process. */
     private static final String FATAL = "fatal";
 
+    /** The message of an entry that fails, as long as the simulation wants that. */
+    private String failing;
+
+    private long unavailableUntilMs;
     private int fatalEntries;
     private boolean hasFaults = true;
     private int started;
@@ -53,6 +58,7 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         isAsync = random.nextBoolean();
         attempts = random.nextBoolean() ? Integer.MAX_VALUE : 1 + random.nextInt(2);
         rarity = 4 + random.nextInt(30);
+        parallel = random.nextInt(5) < 3 ? 1 : 2 + random.nextInt(2);
     }
 
     /** @throws AssertionError if an invariant is broken */
@@ -81,6 +87,8 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         for (SimulatedInstance instance : instances) {
             check(PROGRESS, instance.rules.failure().isEmpty(), instance.rules.failure()::toString);
         }
+        checkOutage();
+        checkFailingStream();
         checkIdle();
         checkTrimOfQuietConsumer();
         checkTakeOversAfterTheLease();
@@ -96,6 +104,51 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
                 ConsumerInvariants.RETRY,
                 fatalEntries > 0 || owner.isEmpty() || owner.get().rules.isOwner(),
                 log.position()::toString);
+    }
+
+    private void checkOutage() {
+        long failed = log.of(BILLING.failedStream()).count();
+        unavailableUntilMs = time.nowMs() + 10 * LEASE_MS;
+        log.append("order-1", "in an outage");
+        time.pass(9 * LEASE_MS);
+        check(
+                ConsumerInvariants.EXPLAINED,
+                "no database".equals(log.position().orElseThrow().remarks().waiting()),
+                log.position()::toString);
+
+        // Not even the end of several owners may count against the entry.
+        for (int kills = 0; kills < 4; kills++) {
+            unavailableUntilMs = time.nowMs() + 5 * LEASE_MS;
+            for (int slot = 0; slot < instances.length; slot++) {
+                if (instances[slot].rules.isOwner()) {
+                    instances[slot].isKilled = true;
+                    start(slot);
+                }
+            }
+            time.pass(4 * LEASE_MS);
+        }
+        time.pass(10 * LEASE_MS);
+        invariants.checkCaughtUp(PROGRESS);
+        check(ConsumerInvariants.UNCOUNTED, log.of(BILLING.failedStream()).count() == failed, log.position()::toString);
+        check(
+                ConsumerInvariants.EXPLAINED,
+                log.position().orElseThrow().remarks().waiting().isEmpty(),
+                log.position()::toString);
+    }
+
+    private void checkFailingStream() {
+        if (parallel > 1) {
+            failing = "failing";
+            log.append("order-0", failing);
+            log.append("order-0", "behind");
+            time.pass(100);
+            log.append("order-1", "beside");
+            time.pass(100);
+            check(ConsumerInvariants.OWN_STREAM, "beside".equals(lastDelivered), () -> lastDelivered);
+            failing = null;
+            time.pass(LEASE_MS);
+            invariants.checkCaughtUp(PROGRESS);
+        }
     }
 
     private void checkIdle() {
@@ -135,7 +188,8 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         ConsumerOptions options = new ConsumerOptions()
                 .lease(Duration.ofMillis(LEASE_MS / 2 + random.nextInt(LEASE_MS)))
                 .attempts(attempts)
-                .maxUnacknowledged(1 + random.nextInt(8))
+                .parallel(parallel)
+                .maxUnacknowledged((parallel > 1 ? 3 : 1) + random.nextInt(8))
                 .closeTimeout(Duration.ofMillis(random.nextInt(LEASE_MS)));
         SimulatedInstance instance = new SimulatedInstance("instance-" + started++, options, time, log, invariants);
         instance.network = this;
@@ -147,6 +201,10 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
     private void handle(SimulatedInstance instance, Attempt attempt) {
         lastDelivered = attempt.message();
         int slot = Arrays.asList(instances).indexOf(instance);
+        if (time.nowMs() < unavailableUntilMs) {
+            instance.findUnavailable(attempt, delayMs());
+            return;
+        }
         if (FATAL.equals(attempt.message())) {
             instance.isKilled = true;
             if (slot >= 0) {
@@ -167,14 +225,14 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         if (hasOutput) {
             attempt.append(BILLS, isRare() && isRare() ? SimulatedLog.REFUSED : Long.toString(attempt.offset()));
         }
-        instance.finish(attempt, delayMs(), !isRare());
+        instance.finish(attempt, delayMs(), !isRare() && !attempt.message().equals(failing));
     }
 
     /** The operator rewinds until the instance has left its handler, which may ignore an interrupt. */
     private void hang(SimulatedInstance instance, Attempt attempt) {
         boolean isInterruptible = random.nextBoolean();
         instance.onInterrupt = () -> {
-            if (isInterruptible && instance.rules.handling() == attempt) {
+            if (isInterruptible && instance.rules.handling().contains(attempt)) {
                 instance.finish(attempt, 1, false);
             }
         };
@@ -183,7 +241,7 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
 
     private void rewindWhileHanging(SimulatedInstance instance, Attempt attempt) {
         time.after(4 * LEASE_MS, () -> {
-            if (instance.rules.handling() == attempt && !instance.isKilled && !instance.rules.isEnded()) {
+            if (instance.rules.handling().contains(attempt) && !instance.isKilled && !instance.rules.isEnded()) {
                 log.rewind(log.end());
                 rewindWhileHanging(instance, attempt);
             }
@@ -218,7 +276,7 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
     }
 
     private void causeFault(int slot) {
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(21)) {
             case 0, 1, 2, 3, 4 -> instances[slot].pausedUntilMs = time.nowMs() + random.nextInt(3 * LEASE_MS);
             case 5, 6 -> {
                 instances[slot].isKilled = true;
@@ -242,6 +300,7 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
                 log.append(BILLING.positionStream(), StoredPosition.hold(log.start));
                 time.after(delayMs(), random.nextBoolean() ? log::retry : this::repeatUnfinishedChange);
             }
+            case 19 -> unavailableUntilMs = time.nowMs() + random.nextInt(3 * LEASE_MS);
             default -> log.restore(recentOffset());
         }
     }

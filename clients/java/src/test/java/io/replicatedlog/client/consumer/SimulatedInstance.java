@@ -143,6 +143,17 @@ final class SimulatedInstance implements Surroundings {
         });
     }
 
+    /** Ends an attempt after a time, because the handler is unavailable. */
+    void findUnavailable(Attempt attempt, long durationMs) {
+        after(durationMs, () -> {
+            invariants.foundUnavailable(this, attempt);
+            if (!isAsync) {
+                rules.returned(attempt);
+            }
+            answer(0, () -> rules.await(attempt, "no database"));
+        });
+    }
+
     private void answer(long delayMs, Runnable answer) {
         if (delayMs == 0) {
             answer.run();

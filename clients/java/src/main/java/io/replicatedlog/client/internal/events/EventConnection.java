@@ -1,6 +1,7 @@
 package io.replicatedlog.client.internal.events;
 
 import io.replicatedlog.client.internal.http.BearerToken;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.Reply;
@@ -139,7 +140,7 @@ public final class EventConnection implements Connection, Flow.Subscriber<List<B
         if (failure instanceof BearerToken.UnusableException) {
             listener.lackedToken(failure.getMessage());
         } else if (other == null) {
-            listener.failed(failure.toString(), 0);
+            listener.failed(NoAnswer.cause(failure), 0);
         } else if (body == null) {
             listener.refused(other);
         }
@@ -181,7 +182,7 @@ public final class EventConnection implements Connection, Flow.Subscriber<List<B
 
     @Override
     public void onError(Throwable failure) {
-        step(() -> listener.failed(failure.toString(), 0));
+        step(() -> listener.failed(NoAnswer.cause(failure), 0));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.replicatedlog.client.internal.events;
 
 import io.replicatedlog.client.internal.events.EventParser.Event;
 import io.replicatedlog.client.internal.http.BearerToken;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.ProblemDocument;
@@ -125,7 +126,7 @@ public final class PageConnection implements Connection {
             } else if (failure != null) {
                 long tookMs = nodes.time().nowMs() - sentMs;
                 listener.failed(
-                        reply.isCancelled() ? "no answer within " + tookMs + " ms" : failure.toString(), tookMs);
+                        reply.isCancelled() ? "no answer within " + tookMs + " ms" : NoAnswer.cause(failure), tookMs);
             } else {
                 answered(answer);
             }

@@ -2,6 +2,7 @@ package io.replicatedlog.client.internal.events;
 
 import io.replicatedlog.client.internal.events.EventParser.Event;
 import io.replicatedlog.client.internal.http.BearerToken;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.Reply;
@@ -50,7 +51,7 @@ public final class StartConnection implements Connection {
             if (failure instanceof BearerToken.UnusableException) {
                 listener.lackedToken(failure.getMessage());
             } else if (failure != null) {
-                listener.failed(failure.toString(), 0);
+                listener.failed(NoAnswer.cause(failure), 0);
             } else if (answer.status() == 200 || answer.status() == 410) {
                 report(answer);
             } else {

@@ -1,0 +1,173 @@
+package io.replicatedlog.cli.consume;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.client.consumer.HandlerUnavailableException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.Charset;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.ClassicHttpResponse;
+import org.apache.hc.core5.http.ContentType;
+import org.apache.hc.core5.http.Header;
+import org.apache.hc.core5.http.HttpEntity;
+import org.apache.hc.core5.http.HttpException;
+import org.apache.hc.core5.http.config.Http1Config;
+import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
+import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.protocol.HttpCoreContext;
+import org.apache.hc.core5.io.Closer;
+
+/** A connection to a web service, for one request after another. An interrupt closes it. Not thread-safe. */
+final class ServiceConnection implements AutoCloseable {
+
+    private static final int MAX_CONNECT_MS = 10_000;
+
+    /** The start of an answer's body that is kept. */
+    private static final int KEPT_BYTES = 600;
+
+    private static final Http1Config LIMITS = Http1Config.custom()
+            .setMaxLineLength(64 * 1024)
+            .setMaxHeaderCount(500)
+            .build();
+
+    private static final HttpRequestExecutor REQUESTS = new HttpRequestExecutor();
+
+    private final Socket socket;
+    private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(LIMITS);
+
+    private boolean isReusable;
+    private long receivedBefore;
+
+    /** @param text the start of the body */
+    record Answer(int status, Optional<String> retryAfter, String text) {}
+
+    private ServiceConnection(Socket socket) {
+        this.socket = socket;
+    }
+
+    /** @throws HandlerUnavailableException if no address of the host accepts a connection */
+    static ServiceConnection open(ServiceUrl url, SSLSocketFactory tls, Duration limit) {
+        String why = "unknown host";
+        for (InetAddress address : addresses(url)) {
+            ServiceConnection connection = null;
+            try {
+                connection = new ServiceConnection(SocketChannel.open().socket());
+                connection.connect(address, url, tls, (int) Math.min(MAX_CONNECT_MS, limit.toMillis()));
+                return connection;
+            } catch (IOException e) {
+                Optional.ofNullable(connection).ifPresent(ServiceConnection::close);
+                why = e instanceof SSLException ? "TLS fails (see --post-cacert): " + e.getMessage() : cause(e);
+            }
+        }
+        throw new HandlerUnavailableException("cannot connect to " + url.authority() + ": " + why);
+    }
+
+    private static InetAddress[] addresses(ServiceUrl url) {
+        try {
+            return InetAddress.getAllByName(url.host());
+        } catch (UnknownHostException e) {
+            return new InetAddress[0];
+        }
+    }
+
+    static String cause(IOException failure) {
+        return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+    }
+
+    private void connect(InetAddress address, ServiceUrl url, SSLSocketFactory tls, int limitMs) throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.connect(new InetSocketAddress(address, url.port()), limitMs);
+        if (!url.isSecure()) {
+            http.bind(socket);
+            return;
+        }
+        SSLSocket secure = (SSLSocket) tls.createSocket(socket, url.host(), url.port(), true);
+        SSLParameters parameters = secure.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        secure.setSoTimeout(limitMs);
+        secure.startHandshake();
+        secure.setSoTimeout(0);
+        http.bind(secure, socket);
+    }
+
+    /** @throws SocketTimeoutException if the whole answer takes longer than the limit */
+    Answer send(ClassicHttpRequest request, Duration limit) throws IOException {
+        isReusable = false;
+        receivedBefore = received();
+        CompletableFuture<Void> deadline = new CompletableFuture<>();
+        deadline.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).exceptionally(late -> {
+            close();
+            return null;
+        });
+        try {
+            return exchange(request);
+        } catch (IOException | HttpException e) {
+            throw deadline.isDone()
+                    ? (IOException) new SocketTimeoutException().initCause(e)
+                    : e instanceof IOException failure ? failure : new IOException("the answer is not HTTP", e);
+        } finally {
+            isReusable &= deadline.complete(null);
+        }
+    }
+
+    private Answer exchange(ClassicHttpRequest request) throws IOException, HttpException {
+        HttpCoreContext context = HttpCoreContext.create();
+        ClassicHttpResponse response = REQUESTS.execute(request, http, context);
+        HttpEntity body = response.getEntity();
+        String text = "";
+        if (body != null) {
+            InputStream in = body.getContent();
+            text = new String(in.readNBytes(KEPT_BYTES), charset(body));
+            in.transferTo(OutputStream.nullOutputStream());
+        }
+        isReusable = REQUESTS.keepAlive(request, response, http, context);
+        return new Answer(
+                response.getCode(),
+                Optional.ofNullable(response.getFirstHeader("Retry-After")).map(Header::getValue),
+                text);
+    }
+
+    private static Charset charset(HttpEntity body) {
+        try {
+            return ContentType.getCharset(ContentType.parseLenient(body.getContentType()), UTF_8);
+        } catch (IllegalArgumentException e) {
+            return UTF_8;
+        }
+    }
+
+    /** Returns whether the last request has got a byte of an answer. */
+    boolean hasHeard() {
+        return received() > receivedBefore;
+    }
+
+    private long received() {
+        return http.getEndpointDetails().getReceivedBytesCount();
+    }
+
+    boolean isReusable() {
+        return isReusable;
+    }
+
+    /** Any thread may call this method. */
+    @Override
+    public void close() {
+        Closer.closeQuietly(socket);
+    }
+}
