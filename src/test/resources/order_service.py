@@ -1,4 +1,4 @@
-"""A web service for orders, on the stock server of Python: order_service.py PORT HTTP-VERSION. It notes each order that it takes."""
+"""A web service for orders, on the stock server: order_service.py PORT HTTP-VERSION. It notes each order that it takes."""
 
 import os
 import sys

@@ -22,6 +22,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -141,13 +143,11 @@ class ReceiversTest {
     @Test
     void shouldReadTheTokenForEachRequestAndWaitWithoutOne() throws Exception {
         EntryPost post = post(LONG, exchange -> answer(exchange, 200, "ok"));
-        for (String text : List.of("old", "new")) {
-            token = () -> Optional.of(text);
-            post.handle(new Entry("a"));
-        }
-        token = () -> {
-            throw new UncheckedIOException(new NoSuchFileException("service.token"));
-        };
+        Deque<String> tokens = new ArrayDeque<>(List.of("old", "new"));
+        token = () -> Optional.of(Optional.ofNullable(tokens.poll())
+                .orElseThrow(() -> new UncheckedIOException(new NoSuchFileException("service.token"))));
+        post.handle(new Entry("a"));
+        post.handle(new Entry("a"));
 
         assertThatThrownBy(() -> post.handle(new Entry("a")))
                 .isInstanceOf(HandlerUnavailableException.class)
