@@ -118,7 +118,10 @@ final class Consume implements Callable<Integer> {
             description = "How long this instance may be silent before another one takes over. Default: 15.")
     int leaseSeconds = 15;
 
-    @Option(names = "--until-end", description = "End once the entries that the log has at the start are handled.")
+    @Option(
+            names = "--until-end",
+            description =
+                    "End once the entries that the log has at the start are handled or set aside. Fails after an outage of --timeout.")
     boolean isUntilEnd;
 
     Consume(Shell shell) {

@@ -3,6 +3,7 @@ package io.replicatedlog.cli.consume;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -30,8 +31,10 @@ import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
+import org.apache.hc.core5.http.impl.io.SocketHolder;
 import org.apache.hc.core5.http.protocol.HttpCoreContext;
 import org.apache.hc.core5.io.Closer;
+import org.apache.hc.core5.util.Timeout;
 
 /** A connection to a web service, for one request after another. An interrupt closes it. Not thread-safe. */
 final class ServiceConnection implements AutoCloseable {
@@ -49,13 +52,49 @@ final class ServiceConnection implements AutoCloseable {
     private static final HttpRequestExecutor REQUESTS = new HttpRequestExecutor();
 
     private final Socket socket;
-    private final DefaultBHttpClientConnection http = new DefaultBHttpClientConnection(LIMITS);
+    private final Http http = new Http();
 
     private boolean isReusable;
     private long receivedBefore;
 
     /** @param text the start of the body */
     record Answer(int status, Optional<String> retryAfter, String text) {}
+
+    /** Can look into its buffer without the wait that the library adds. */
+    private static final class Http extends DefaultBHttpClientConnection {
+
+        private boolean isLooking;
+
+        Http() {
+            super(LIMITS);
+        }
+
+        void use(Socket socket) throws IOException {
+            bind(new SocketHolder(socket) {
+                @Override
+                protected InputStream getInputStream(Socket same) throws IOException {
+                    return new FilterInputStream(same.getInputStream()) {
+                        @Override
+                        public int read(byte[] bytes, int from, int length) throws IOException {
+                            return isLooking
+                                    ? in.read(bytes, from, Math.min(length, in.available()))
+                                    : in.read(bytes, from, length);
+                        }
+                    };
+                }
+            });
+        }
+
+        @SuppressWarnings("PMD.UnusedAssignment") // the stream reads the field
+        boolean hasBufferedBytes() throws IOException {
+            isLooking = true;
+            try {
+                return isDataAvailable(Timeout.ONE_MILLISECOND);
+            } finally {
+                isLooking = false;
+            }
+        }
+    }
 
     private ServiceConnection(Socket socket) {
         this.socket = socket;
@@ -94,7 +133,7 @@ final class ServiceConnection implements AutoCloseable {
         socket.setTcpNoDelay(true);
         socket.connect(new InetSocketAddress(address, url.port()), limitMs);
         if (!url.isSecure()) {
-            http.bind(socket);
+            http.use(socket);
             return;
         }
         SSLSocket secure = (SSLSocket) tls.createSocket(socket, url.host(), url.port(), true);
@@ -104,7 +143,7 @@ final class ServiceConnection implements AutoCloseable {
         secure.setSoTimeout(limitMs);
         secure.startHandshake();
         secure.setSoTimeout(0);
-        http.bind(secure, socket);
+        http.use(secure);
     }
 
     /** @throws SocketTimeoutException if the whole answer takes longer than the limit */
@@ -159,6 +198,15 @@ final class ServiceConnection implements AutoCloseable {
 
     private long received() {
         return http.getEndpointDetails().getReceivedBytesCount();
+    }
+
+    /** Returns whether the service has sent nothing since its answer. Such bytes would be taken for the next answer. */
+    boolean isSilent() {
+        try {
+            return socket.getInputStream().available() == 0 && !http.hasBufferedBytes();
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     boolean isReusable() {

@@ -28,6 +28,9 @@ final class WebService implements AutoCloseable {
     /** The time in which the other requests of a crash fail. */
     private static final long SAME_CRASH_MS = 500;
 
+    /** Some servers send this status before they close an idle connection. */
+    private static final int IDLE_TOO_LONG = 408;
+
     private final ServiceUrl url;
     private final SSLSocketFactory tls;
     private final Duration limit;
@@ -79,7 +82,7 @@ final class WebService implements AutoCloseable {
             underWay.decrementAndGet();
             turn.unlock();
         }
-        String why = "no answer from " + url.authority()
+        String why = "no complete answer from " + url.authority()
                 + (failure instanceof SocketTimeoutException
                         ? " within " + limit.toSeconds() + " s (--handler-timeout)"
                         : ": " + ServiceConnection.cause(failure));
@@ -100,9 +103,14 @@ final class WebService implements AutoCloseable {
 
     private Answer send(ClassicHttpRequest request, String stream) throws IOException {
         ServiceConnection reused = doubts.containsKey(stream) ? null : idle.pollFirst();
-        if (reused != null) {
+        if (reused != null && !reused.isSilent()) {
+            reused.close();
+        } else if (reused != null) {
             try {
-                return send(request, reused);
+                Answer answer = send(request, reused);
+                if (answer.status() != IDLE_TOO_LONG) {
+                    return answer;
+                }
             } catch (IOException e) {
                 if (e instanceof SocketTimeoutException
                         || reused.hasHeard()

@@ -17,6 +17,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -192,6 +194,34 @@ class ReceiversTest {
 
         assertThatThrownBy(() -> post.handle(new Entry("crash"))).isInstanceOf(Unhandled.class);
         assertThat(bodies).containsExactly("a", "b", "b", "crash", "crash");
+    }
+
+    /** The service answers the first request twice: at once, or while the connection is idle. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeNoEarlierBytesForAnAnswer(boolean isLater) throws Exception {
+        String ok = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                EntryPost post = new EntryPost(
+                        "http://127.0.0.1:" + server.getLocalPort(), Optional.empty(), token, limits(LONG))) {
+            Future<Socket> first = threads.submit(() -> answer(server, isLater ? ok : ok + ok));
+            post.handle(new Entry("a"));
+            try (Socket idle = first.get()) {
+                idle.getOutputStream().write((isLater ? ok : "").getBytes(UTF_8));
+                Future<Socket> second = threads.submit(() -> answer(server, ok.replace("200", "500")));
+
+                assertThatThrownBy(() -> post.handle(new Entry("b"))).hasMessageContaining("status 500");
+                second.get().close();
+            }
+        }
+    }
+
+    private static Socket answer(ServerSocket server, String text) throws IOException {
+        Socket socket = server.accept();
+        socket.setTcpNoDelay(true);
+        socket.getInputStream().read();
+        socket.getOutputStream().write(text.getBytes(UTF_8));
+        return socket;
     }
 
     @Test

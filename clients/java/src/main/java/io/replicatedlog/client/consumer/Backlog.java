@@ -189,6 +189,14 @@ final class Backlog {
         return outage;
     }
 
+    /** Returns the time at which the entry of a failed attempt is repeated; long ago if it is not. */
+    long repeatedAtMs(Attempt failed) {
+        Attempt next = options.isParallel() ? open.get(failed.place()) : waiting.peekFirst();
+        return next == null || next.place() != failed.place()
+                ? Long.MIN_VALUE
+                : next.retry().atMs();
+    }
+
     /** Returns the time at which the wait of a failed entry ends. */
     long retryDueMs(long nowMs) {
         return options.isParallel() ? lanes.nextDueMs(nowMs) : retry().atMs();

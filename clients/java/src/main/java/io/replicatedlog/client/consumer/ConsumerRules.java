@@ -12,9 +12,12 @@ import io.replicatedlog.client.consumer.Backlog.Batch;
 import io.replicatedlog.client.consumer.StoredPosition.Remarks;
 import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.logging.Level;
 
@@ -65,6 +68,12 @@ final class ConsumerRules {
 
     /** The least time between two warnings about a lasting state. */
     private static final long WARNING_PERIOD_MS = 30_000;
+
+    /** The time that the log has to say that an entry is erased, before that entry is repeated. */
+    private static final long ASK_AHEAD_MS = 200;
+
+    /** The least time before the warning about another cause of an outage. */
+    private static final long OTHER_CAUSE_MS = 5_000;
 
     private static final String WAITS = "waits for its handler, and counts no attempt: ";
 
@@ -153,6 +162,7 @@ final class ConsumerRules {
     private long progressPosition;
     private long progressMs;
     private long warnedMs = LONG_AGO;
+    private String warning = "";
 
     /** The time until which a stop waits for the handler; {@link #NEVER} before the stop. */
     private long drainUntilMs = NEVER;
@@ -165,7 +175,12 @@ final class ConsumerRules {
 
     private long dueMs;
 
+    private final Queue<Question> questions = new PriorityQueue<>(Comparator.comparingLong(Question::atMs));
+
     private record Request(long startedMs) {}
+
+    /** A failed entry, and the time at which to ask whether it is erased. */
+    private record Question(long atMs, FeedEvent.Entry entry) {}
 
     /** @param self the name of this instance, which no other instance ever has */
     ConsumerRules(Assignment assignment, ConsumerOptions options, String self, Surroundings world) {
@@ -202,6 +217,9 @@ final class ConsumerRules {
         subscribe();
         isDue(backlog.retryDueMs(nowMs));
         isDue(backlog.outage().atMs());
+        while (!questions.isEmpty() && isDue(questions.peek().atMs())) {
+            askIfErased(questions.remove().entry());
+        }
         warnOfLastingState();
         return dueMs;
     }
@@ -627,6 +645,7 @@ final class ConsumerRules {
         backlog.abandon();
         isHandlingStale = !handling.isEmpty();
         hasWarnedOfOutage = false;
+        questions.clear();
         backlog = new Backlog(assignment, options, generation, from, retryUntil);
         mustCheckStart = false;
         unreportedLoss = null;
@@ -821,15 +840,28 @@ final class ConsumerRules {
         }
         backlog.fail(attempt, error, world.nowMs()).ifPresent(text -> {
             warnOfEntry(text, cause);
-            world.ifErased(attempt.entry(), () -> skipErased(attempt.entry()));
+            watchForErasure(attempt);
         });
     }
 
     /** The handler cannot work on any entry now. */
     void await(Attempt attempt, String why) {
         if (backlog.await(attempt, why, world.nowMs())) {
-            world.ifErased(attempt.entry(), () -> skipErased(attempt.entry()));
+            watchForErasure(attempt);
         }
+    }
+
+    /** Asks the log now, and again just before the next attempt. */
+    private void watchForErasure(Attempt failed) {
+        askIfErased(failed.entry());
+        long atMs = backlog.repeatedAtMs(failed);
+        if (atMs > world.nowMs() + 2 * ASK_AHEAD_MS) {
+            questions.add(new Question(atMs - ASK_AHEAD_MS, failed.entry()));
+        }
+    }
+
+    private void askIfErased(FeedEvent.Entry entry) {
+        world.ifErased(entry, () -> skipErased(entry));
     }
 
     /** An erasure must also end the attempts with the copy that this instance has read before. */
@@ -936,7 +968,9 @@ final class ConsumerRules {
             report(WARNING, "continues after the wait for its handler", null);
         }
         String why = lastingState();
-        if (why != null && isDue(warnedMs + WARNING_PERIOD_MS)) {
+        boolean hasOtherCause = why != null && why.startsWith(WAITS) && !why.equals(warning);
+        if (why != null && isDue(warnedMs + (hasOtherCause ? OTHER_CAUSE_MS : WARNING_PERIOD_MS))) {
+            warning = why;
             hasWarnedOfOutage |= why.startsWith(WAITS);
             warnedMs = nowMs;
             isDue(warnedMs + WARNING_PERIOD_MS);

@@ -98,6 +98,21 @@ class ConsumerRulesTest {
                 .contains("\"attempts\":2", "\"message\":\"fatal\"");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldNotRepeatAnEntryThatIsErasedDuringItsWait(int parallel) {
+        SimulatedInstance owner = start("a", DEFAULTS.parallel(parallel));
+        long offset = log.append("order-1", "bad");
+        time.pass(500);
+
+        owner.erased.add(offset);
+        invariants.finished(owner, delivered.get(0), true); // the invariants know no erasures
+        time.pass(60_000);
+
+        assertThat(messages()).containsExactly("bad");
+        assertThat(owner.rules.failure()).isEmpty();
+    }
+
     @Test
     void shouldStayParallelAfterATakeOver() {
         handlerMs = 200;

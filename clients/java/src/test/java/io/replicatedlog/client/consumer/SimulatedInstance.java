@@ -45,6 +45,9 @@ final class SimulatedInstance implements Surroundings {
     /** Calls {@link #finish}, at once or later. A synchronous handler also delays {@link ConsumerRules#returned}. */
     BiConsumer<SimulatedInstance, Attempt> handler = (self, attempt) -> self.finish(attempt, 0, true);
 
+    /** The simulated log has no erasures, so a scenario names the erased offsets here. */
+    final List<Long> erased = new ArrayList<>();
+
     Network network = Network.SOUND;
     boolean isAsync;
     boolean isKilled;
@@ -198,7 +201,9 @@ final class SimulatedInstance implements Surroundings {
 
     @Override
     public void ifErased(FeedEvent.Entry entry, Runnable action) {
-        // The simulated log has no erasures.
+        if (erased.contains(entry.offset())) {
+            after(1, action);
+        }
     }
 
     /** A late answer is also what a repeated key gets: the first outcome, whatever has happened since. */
