@@ -209,7 +209,7 @@ public final class ConsumerSurvey {
             long stored = position.number("failed");
             int records = streams.countEntries(FAILED + name, from, MAX_COUNTED);
             long left = records == 0 ? 0 : records - erasedRecords(from);
-            if (left >= stored || records == MAX_COUNTED || mayLackRecords(from, records)) {
+            if (left >= stored || left == records || records == MAX_COUNTED || mayLackRecords(from, records)) {
                 return Math.max(stored, left);
             }
             keeper.append(POSITIONS + name, position.copy("failed", left), position.offset() + 1);

@@ -121,7 +121,7 @@ class ArchiveIT {
             rclone(bucket, manual.get(1).split(" "));
 
             assertThat(rclone(bucket, manual.get(2).split(" "))).doesNotContain(".part");
-            assertThat(rclone(bucket, "ls", "s3:logs/archive-10")).contains(".part");
+            assertThat(rclone(bucket, "ls", "s3:logs/archive-10/")).contains(".part");
         }
     }
 

@@ -152,7 +152,7 @@ class LimitedTokensIT {
     void shouldTellACommandWhatItLacks() throws Exception {
         String writer = cluster.tokens.named("mail", "log-writer:mail-*");
 
-        assertThat(run(1, writer, "log trim 1")).contains("the role log-admin");
+        assertThat(run(1, writer, "log trim 1")).contains("the role log-trimmer or log-admin");
         assertThat(run(1, writer, "echo m | log append salary")).contains("the role log-writer:salary");
         assertThat(run(1, "", "log streams; log status").lines())
                 .hasSize(2)

@@ -176,7 +176,8 @@ final class LogRecovery {
     }
 
     private void endBefore(long first, String why) throws IOException {
-        if (mayBeForced(segments.end()) || isForcedBefore(first)) {
+        // A crash during a trim can leave gaps below the start.
+        if (mayBeForced(Math.max(start, segments.end())) || isForcedBefore(first)) {
             throw Damage.inSegment(disk, why, segments.end());
         }
         incomplete = Optional.of(why);

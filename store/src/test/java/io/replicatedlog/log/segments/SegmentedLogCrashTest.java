@@ -65,16 +65,24 @@ class SegmentedLogCrashTest {
 
     @Test
     void shouldKeepForcedEntriesAfterManyCrashes() {
-        Seeds.each(5 * SEEDS, random -> {
-            SimulatedDisk disk = new SimulatedDisk();
-            Expected expected = new Expected();
-            for (int crash = 0; crash < 10; crash++) {
-                disk.failAfter(random.nextInt(random.nextBoolean() ? 20 : 120));
-                use(disk, expected, random);
-                disk.crash(random);
-                check(disk, expected, random);
-            }
-        });
+        Seeds.each(5 * SEEDS, SegmentedLogCrashTest::crashOften);
+    }
+
+    /** With this seed, a trim has deleted only a later one of its segments, and the segment at the new start is empty. */
+    @Test
+    void shouldOpenAfterACrashHasLeftAGapBelowTheStart() throws IOException {
+        crashOften(new Random(62_355_032));
+    }
+
+    private static void crashOften(Random random) throws IOException {
+        SimulatedDisk disk = new SimulatedDisk();
+        Expected expected = new Expected();
+        for (int crash = 0; crash < 10; crash++) {
+            disk.failAfter(random.nextInt(random.nextBoolean() ? 20 : 120));
+            use(disk, expected, random);
+            disk.crash(random);
+            check(disk, expected, random);
+        }
     }
 
     /** Forces fail, and the system drops unwritten data; then the log is reopened, or the process restarts. */
@@ -106,6 +114,7 @@ class SegmentedLogCrashTest {
             for (int step = 0; step < STEPS; step++) {
                 step(log, expected, random);
             }
+            log.force(); // in case no step has tried it
         } catch (StorageException e) {
             // The log fails until it is reopened.
         }
