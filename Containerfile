@@ -17,6 +17,7 @@ COPY store/pom.xml store/
 COPY clients/java/pom.xml clients/java/
 COPY clients/cli/pom.xml clients/cli/
 COPY clients/connector/pom.xml clients/connector/
+COPY clients/junit/pom.xml clients/junit/
 COPY examples/ examples/
 ENV BUILD_SERVER="mvn -q -B -pl server -am -Dquick -Dmaven.test.skip -Dmaven.antrun.skip"
 RUN $BUILD_SERVER prepare-package && mvn -q -B -N liberty:install-server
@@ -54,7 +55,7 @@ RUN if warm-caches /opt/ol/wlp /opt/ol/caches 8080; then \
 
 # What runs is what was built: files are not watched.
 ENV UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPLICATEDLOG_DATA_DIRECTORY=/data \
-    MP_HEALTH_CHECK_INTERVAL=3s
+    MP_HEALTH_CHECK_INTERVAL=3s REPLICATEDLOG_DEV_HOST=0.0.0.0
 VOLUME /data
 EXPOSE 8080 8443
 HEALTHCHECK --interval=5s --timeout=6s --start-period=60s CMD ["node-is-ready"]

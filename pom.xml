@@ -17,6 +17,7 @@
     <module>clients/java</module>
     <module>clients/cli</module>
     <module>clients/connector</module>
+    <module>clients/junit</module>
     <module>examples/shop/orders</module>
     <module>examples/shop/billing</module>
     <!-- The last one, because its tests run the others. -->

@@ -88,12 +88,17 @@ paths:
       operationId: appendMany
       summary: Make independent appends in one request
       description: >-
-        Each line is the JSON of one append, with the optional members key, since, expectEnd and logId in place of the headers
+        Each line, or each value of an array, is the JSON of one append, with the optional members key, since, expectEnd and logId in place of the headers
         Idempotency-Key, Idempotency-Since, If-Match and Log-Id. The appends are applied in order; at most 1,000, with 10,000
         messages in all. A malformed request stores nothing.
       requestBody:
         required: true
         content:
+          application/json:
+            schema: { type: array, items: { $ref: "#/components/schemas/IndependentAppend" } }
+            examples:
+              two:
+                value: [{ message: placed, stream: order-17, key: first }, { message: hello, key: second }]
           application/x-ndjson:
             schema: { type: string }
             examples:
@@ -104,11 +109,14 @@ paths:
       responses:
         "200":
           description: >-
-            A line for each append: its answer, or a problem document. After a problem with the status 429, 503 or 507, the
+            For each append, as an array or as lines like the request: its answer, or a problem document. After a problem with the status 429, 503 or 507, the
             later appends are not attempted, and have the problem skipped
           headers:
             Log-Id: { $ref: "#/components/headers/logId" }
           content:
+            application/json:
+              schema: { type: array, items: { $ref: "#/components/schemas/Outcome" } }
+          x-streamed-content:
             application/x-ndjson:
               schema: { type: string }
         "400": { $ref: "#/components/responses/problem" }
@@ -333,6 +341,7 @@ paths:
         - $ref: "#/components/parameters/since"
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
+        - $ref: "#/components/parameters/order"
         - $ref: "#/components/parameters/erased"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
@@ -360,6 +369,8 @@ paths:
                     start: 0
                     end: 18
                     committed: 18
+          # Generators would make each page a page or a string.
+          x-streamed-content:
             application/x-ndjson:
               schema: { type: string }
               examples:
@@ -600,6 +611,7 @@ paths:
         - $ref: "#/components/parameters/since"
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
+        - $ref: "#/components/parameters/order"
         - $ref: "#/components/parameters/erased"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
@@ -626,6 +638,8 @@ paths:
                     next: 5130
                     start: 0
                     committed: 5130
+          # Generators would make each page a page or a string.
+          x-streamed-content:
             application/x-ndjson:
               schema: { type: string }
             text/event-stream:
@@ -1068,12 +1082,12 @@ components:
       in: query
       description: The most messages to return; by default all
       schema: { type: integer, format: int64, minimum: 1 }
-    # Generators cannot send a parameter that is a number or a word.
+    # A number or a word. The schema names no type, because generators cannot send a parameter that has two.
     entriesFrom:
       name: from
       in: query
       description: "The first offset, by default the start of the log; end: entries from now on"
-      schema: { type: integer, format: int64, minimum: 0, x-words: [end] }
+      schema: { x-number: integer, x-words: [end] }
       example: 17
     entriesLimit:
       name: limit
@@ -1115,6 +1129,13 @@ components:
       in: query
       description: "show: a stream or a prefix has its erased entries, with empty messages, as the whole log does"
       schema: { type: string, enum: [show] }
+    order:
+      name: order
+      in: query
+      description: >-
+        newest: a page of JSON that goes backwards. from is then the highest offset. While the page has more, continue with its next as
+        from. Not with waitMs
+      schema: { type: string, enum: [oldest, newest] }
     Last-Event-ID:
       name: Last-Event-ID
       in: header
@@ -1137,7 +1158,7 @@ components:
       name: from
       in: query
       description: "The first offset, by default that of the first entry that is not trimmed; last: only the newest entry, or events from it on; end: entries from now on"
-      schema: { type: integer, format: int64, minimum: 0, x-words: [end, last] }
+      schema: { x-number: integer, x-words: [end, last] }
       example: 17
     streamLevel:
       name: level
@@ -1356,6 +1377,22 @@ components:
           type: boolean
           description: false if time ran out before w nodes held the messages; absent otherwise
 
+    IndependentAppend:
+      allOf:
+        - $ref: "#/components/schemas/Append"
+        - type: object
+          properties:
+            key: { type: string, description: As the header Idempotency-Key }
+            since: { type: integer, format: int64, description: As the header Idempotency-Since }
+            expectEnd: { type: integer, format: int64, description: As the header If-Match }
+            logId: { type: string, description: As the header Log-Id }
+
+    Outcome:
+      description: An append is stored if its outcome has an offset
+      oneOf:
+        - $ref: "#/components/schemas/AppendAnswer"
+        - $ref: "#/components/schemas/Problem"
+
     Ingested:
       type: object
       description: The members of the answer to an append. A body without events has only count
@@ -1534,6 +1571,9 @@ components:
         erased:
           type: boolean
           description: True if erased entries are left out; absent otherwise
+        more:
+          type: boolean
+          description: Only with order=newest; true if older entries may follow
 
     Entries:
       type: object
@@ -1565,6 +1605,12 @@ components:
         erased:
           type: boolean
           description: With a prefix, true if erased entries are left out; absent otherwise
+        trimmed:
+          type: boolean
+          description: With order=newest, true if older entries were trimmed; absent otherwise
+        more:
+          type: boolean
+          description: Only with order=newest; true if older entries may follow
 
     Primary:
       type: object
@@ -1955,8 +2001,8 @@ components:
         type:
           type: string
           format: uri
-          description: What went wrong; the meaning of a value never changes
-          enum:
+          description: What went wrong. The meaning of a value never changes, and a release may add values
+          examples:
             - urn:replicated-log:problem:bad-request
             - urn:replicated-log:problem:invalid-message
             - urn:replicated-log:problem:invalid-write-concern
@@ -2016,6 +2062,18 @@ components:
           description: >-
             What became of the messages of this request. no: nothing was stored, it is safe to repeat; unknown: they may be
             in the log
+        end:
+          type: integer
+          format: int64
+          description: With end-moved, the offset to expect now, if the token may read it
+        start:
+          type: integer
+          format: int64
+          description: With trimmed, the start offset of the log
+        committed:
+          type: integer
+          format: int64
+          description: With beyond-committed, the committed offset
         stream:
           type: string
           description: With end-moved, the stream whose condition does not hold

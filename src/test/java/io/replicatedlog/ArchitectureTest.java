@@ -62,6 +62,7 @@ class ArchitectureTest {
 
     static {
         DEPENDENCIES.put("client", List.of());
+        DEPENDENCIES.put("junit", List.of("client"));
         DEPENDENCIES.put("log", List.of());
         DEPENDENCIES.put("identity", List.of("log"));
         DEPENDENCIES.put("calls", List.of());

@@ -57,11 +57,12 @@ public final class Query {
     /** A time with a zone, rounded up to milliseconds since 1970. */
     public static long timeMs(String name, String value, long otherwise) {
         try {
-            // A plus sign that was not encoded arrives as a space.
+            // A plus sign that was not encoded arrives as a space. Python writes a zone without its colon.
             return value == null
                     ? otherwise
-                    : OffsetDateTime.parse(
-                                    value.replaceFirst("^(.{10}) ", "$1T").replace(' ', '+'))
+                    : OffsetDateTime.parse(value.replaceFirst("^(.{10}) ", "$1T")
+                                    .replace(' ', '+')
+                                    .replaceFirst("([+-][0-9]{2})([0-9]{2})$", "$1:$2"))
                             .plusNanos(NANOS_PER_MS - 1)
                             .toInstant()
                             .toEpochMilli();

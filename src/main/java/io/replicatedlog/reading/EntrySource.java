@@ -29,6 +29,9 @@ public interface EntrySource {
      */
     Page page(long from, int most, long enoughBytes);
 
+    /** Adds entries to a page that goes backwards. The page may stay short of its limits, unless the source is one stream. */
+    void fill(NewestFirst page);
+
     /** The same source, whose pages have the erased entries, as those of the whole log do. */
     default EntrySource withErased() {
         return this;

@@ -93,6 +93,19 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
         }
     }
 
+    /**
+     * Reads backwards, on the caller's thread.
+     *
+     * @param from the highest offset
+     */
+    public NewestFirst readNewest(EntrySource source, long from, long limit, TimeRange times) {
+        long end = source.end();
+        long before = Math.min(Math.min(from, end - 1) + 1, times.until(log, end));
+        NewestFirst page = new NewestFirst(times.from(log, 0, end), before, limit);
+        source.fill(page);
+        return page;
+    }
+
     /** A cursor that follows a source; {@code from} is as in {@link ReadRequest}. */
     public Cursor follow(EntrySource source, long from) {
         return new Cursor(this, source, offset(source, from));

@@ -26,6 +26,11 @@ public record WholeLog(ShownRecords shown, ReadLevel level) implements EntrySour
     }
 
     @Override
+    public void fill(NewestFirst page) {
+        page.scan(shown, level, any -> true, true);
+    }
+
+    @Override
     public long first() {
         return shown.log().start();
     }

@@ -4,8 +4,10 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.EntriesReplacedException;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
@@ -73,6 +75,41 @@ record NamedStream(
             last++;
         }
         return (int) (offsets[last] - offsets[first] + 1);
+    }
+
+    @Override
+    public void fill(NewestFirst page) {
+        long end = index.catchUp();
+        long erasedBefore = showsErased ? 0 : erasedBefore(end);
+        while (page.room() > 0) {
+            long lowest = Math.max(page.lowest(), log.start());
+            long[] offsets = index.ask(end, runs -> runs.newestBetween(name, lowest, page.before()));
+            if (offsets.length == 0) {
+                page.end(index.lacks(name, page.lowest()));
+            }
+            for (int i = offsets.length - 1; i >= 0 && page.room() > 0; i--) {
+                if (!add(offsets[i], page)) {
+                    break;
+                }
+                if (offsets[i] < erasedBefore) { // as are all older ones
+                    page.end(index.lacks(name, page.lowest()));
+                }
+            }
+        }
+    }
+
+    /** @return false if the entry was trimmed meanwhile */
+    private boolean add(long offset, NewestFirst page) {
+        try {
+            Records one = shown.one(offset, ReadLevel.COMMITTED);
+            if (one.isEmpty()) {
+                throw new EntriesReplacedException(offset);
+            }
+            page.add(one, offset, showsErased);
+            return true;
+        } catch (TrimmedException e) {
+            return false;
+        }
     }
 
     @Override

@@ -125,6 +125,15 @@ record StreamRuns(BufferedStore store, int runOffsets) {
         return found.build().limit(most).toArray();
     }
 
+    /** The last offsets of a stream in {@code [from, until)}, in ascending order: those of one run, and at least one if there is one. */
+    long[] newestBetween(String name, long from, long until) {
+        OffsetRun head = head(name);
+        long last = head == null || until <= from
+                ? -1
+                : runs(name, head, until - 1, 1).get(0).lastBelow(until);
+        return last < from ? new long[0] : runs(name, head, last, 1).get(0).between(from, until);
+    }
+
     /**
      * Returns whether a reader that starts at {@code from} has lost entries to a trim, or may have. For a reader from 0, a
      * stream that lost all its entries has never had them.

@@ -5,6 +5,7 @@ import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import java.util.ArrayList;
@@ -46,6 +47,11 @@ record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased)
             examined += records.sizeInBytes();
         }
         return new Page(entries, next, bytes, lacksErased);
+    }
+
+    @Override
+    public void fill(NewestFirst page) {
+        page.scan(shown, ReadLevel.COMMITTED, name -> name != null && name.startsWith(prefix), showsErased);
     }
 
     @Override

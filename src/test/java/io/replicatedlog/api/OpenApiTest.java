@@ -179,7 +179,7 @@ class OpenApiTest {
         answered.addAll(OF_NO_OPERATION);
 
         assertThat(answered).containsExactlyInAnyOrder(ProblemType.values());
-        assertThat(strings(problem.getJsonObject("type").getJsonArray("enum")))
+        assertThat(strings(problem.getJsonObject("type").getJsonArray("examples")))
                 .isEqualTo(Stream.of(ProblemType.values()).map(ProblemType::uri).toList());
         assertThat(strings(problem.getJsonObject("appended").getJsonArray("enum")))
                 .isEqualTo(lowerCase(Appended.values()));

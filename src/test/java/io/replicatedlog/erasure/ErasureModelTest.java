@@ -13,7 +13,9 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -343,6 +345,8 @@ class ErasureModelTest {
                     .isEqualTo(model.where(this::isShown).stream()
                             .map(message -> message.offset)
                             .toList());
+            checkNewestFirst(node.wholeLog(ReadLevel.COMMITTED));
+            checkNewestFirst(node.streams().withPrefix("a"));
             for (String stream : STREAMS) {
                 List<Message> kept =
                         model.where(message -> message.stream.equals(stream) && message.offset >= log().start());
@@ -353,11 +357,29 @@ class ErasureModelTest {
                                 .filter(this::isShown)
                                 .map(message -> message.text)
                                 .toList());
+                checkNewestFirst(random.nextBoolean() ? source : source.withErased());
                 assertThat(entries(source.withErased(), log().start())).hasSameSizeAs(kept);
                 assertThat(source.lacksErased(log().start()))
                         .as(stream)
                         .isEqualTo(kept.stream().anyMatch(Message::isErased));
             }
+        }
+
+        /** Small pages, from any offset. */
+        private void checkNewestFirst(EntrySource source) {
+            long highest = random.nextBoolean() ? Long.MAX_VALUE : random.nextLong(log().end());
+            List<Entry> found = new ArrayList<>();
+            NewestFirst page = null;
+            while (page == null || page.hasMore()) {
+                long from = page == null ? highest : page.before() - 1;
+                page = node.logReads().readNewest(source, from, 1 + random.nextInt(5), TimeRange.ALL);
+                page.entries().forEach(entry -> found.add(0, entry));
+            }
+            assertThat(found)
+                    .isEqualTo(entries(source, log().start()).stream()
+                            .filter(entry -> entry.offset() <= highest)
+                            .toList());
+            assertThat(log().start() > 0 || !page.isTrimmed()).isTrue();
         }
 
         private static List<Entry> entries(EntrySource source, long from) {

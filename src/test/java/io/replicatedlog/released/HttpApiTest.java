@@ -108,6 +108,7 @@ class HttpApiTest {
                 lines.add(answer);
                 member(resolve(response), "headers").keySet().forEach(name -> lines.add(answer + " header " + name));
                 answered(answer, member(resolve(response), "content"));
+                answered(answer, member(resolve(response), "x-streamed-content"));
             }
         });
     }
@@ -139,9 +140,9 @@ class HttpApiTest {
     private void accepted(String where, Object schema) {
         Map<String, Object> resolved = resolve(schema);
         list(resolved, "oneOf").forEach(alternative -> accepted(where, alternative));
-        if (resolved.containsKey("type")) {
-            lines.add(where + " takes " + resolved.get("type"));
-        }
+        Stream.of("type", "x-number")
+                .filter(resolved::containsKey)
+                .forEach(kind -> lines.add(where + " takes " + resolved.get(kind)));
         list(resolved, "x-words").forEach(word -> lines.add(where + " takes string"));
         list(resolved, "enum").forEach(value -> lines.add(where + " takes " + value));
         if (resolved.containsKey("properties")) {

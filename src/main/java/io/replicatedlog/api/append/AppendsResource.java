@@ -19,9 +19,11 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +58,21 @@ public class AppendsResource {
         Sender sender = Sender.of(headers, http, access);
         Map<String, List<String>> forwarded = AppendResource.forwarded(headers);
         return appends.answer(sender, () -> bodies.read(body, bytes -> decode(bytes, sender, forwarded)));
+    }
+
+    @POST
+    @Consumes(MediaType.APPLICATION_JSON)
+    @LimitedRoles(Scope.WRITES_SOME)
+    public CompletionStage<Response> appendArray(
+            @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
+        AppendCondition.refuseHeaders(headers);
+        Sender sender = Sender.of(headers, http, access);
+        Map<String, List<String>> forwarded = new HashMap<>(AppendResource.forwarded(headers));
+        forwarded.put(HttpHeaders.CONTENT_TYPE, List.of(JsonBody.ND_JSON));
+        return appends.answer(
+                        sender,
+                        () -> bodies.read(body, bytes -> decode(AppendArrays.toLines(bytes), sender, forwarded)))
+                .thenApply(AppendArrays::toArray);
     }
 
     /** A body that is malformed or too large becomes one refused append. */

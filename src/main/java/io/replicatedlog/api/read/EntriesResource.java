@@ -2,6 +2,7 @@ package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
 import static io.replicatedlog.api.read.ReadParameters.ERASED;
+import static io.replicatedlog.api.read.ReadParameters.ORDER;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 
@@ -77,7 +78,7 @@ public class EntriesResource {
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ORDER})
     @LimitedRoles(Scope.READS_PREFIX)
     public void entries(
             @Context HttpServletRequest request,

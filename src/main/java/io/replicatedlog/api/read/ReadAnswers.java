@@ -13,7 +13,9 @@ import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
+import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -59,6 +61,10 @@ class ReadAnswers {
             EntrySource source,
             ReadFormat format,
             ReadParameters given) {
+        if (given.isNewestFirst(format)) {
+            readNewest(request, suspended, source, given);
+            return;
+        }
         ReadRequest read = given.request(source, format, config.bounds().maxReadWaitMs(), access.permit(request));
         if (format != ReadFormat.HEADERS && !source.hasGaps()) {
             LogPages.requireReadable(node.storage().log());
@@ -77,6 +83,20 @@ class ReadAnswers {
                             checkLogId.run();
                             return format.response(excerpt, asJson);
                         }));
+    }
+
+    private void readNewest(
+            HttpServletRequest request, AsyncResponse suspended, EntrySource source, ReadParameters given) {
+        long from = given.newestFrom();
+        long limit = given.newestLimit();
+        TimeRange times = given.times();
+        boolean asJson = given.asJson();
+        Runnable checkLogId = LogIds.repeatedCheck(request);
+        answer(request, suspended, awaitLevel(given.level()), () -> {
+            NewestFirst page = node.logReads().readNewest(source, from, limit, times);
+            checkLogId.run();
+            return CompletableFuture.completedFuture(ReadFormat.response(page, source, node.logReads(), asJson));
+        });
     }
 
     /** Completes when this node may answer a read of this level. */

@@ -7,6 +7,8 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
+import io.replicatedlog.reading.LogReads;
+import io.replicatedlog.reading.NewestFirst;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
@@ -68,6 +70,30 @@ enum ReadFormat {
             response.header(ERASED, true);
         }
         return this == MESSAGES || this == MESSAGES_AND_NEXT ? response.build() : ending(response, excerpt.end());
+    }
+
+    /** A page that goes backwards has no end for a condition. */
+    static Response response(NewestFirst page, EntrySource source, LogReads reads, boolean asJson) {
+        String rest = "],\"next\":" + (page.before() - 1) + ",\"more\":" + page.hasMore()
+                + ",\"start\":" + reads.log().start()
+                + (source.isOneStream() ? "" : ",\"end\":" + source.end())
+                + ",\"committed\":" + reads.committed().get()
+                + (page.isTrimmed() ? ",\"trimmed\":true" : "")
+                + (page.lacksErased() ? ",\"erased\":true}" : "}");
+        StreamingOutput body = out -> {
+            Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
+            text.write("{\"entries\":[");
+            String separator = "";
+            for (Entry entry : page.entries()) {
+                text.append(separator).append(EntryJson.of(entry, asJson));
+                separator = ",";
+            }
+            text.append(rest).flush();
+        };
+        return Response.ok(body, MediaType.APPLICATION_JSON)
+                .header(TRIMMED, page.isTrimmed() ? true : null)
+                .header(ERASED, page.lacksErased() ? true : null)
+                .build();
     }
 
     private void write(Excerpt excerpt, boolean asJson, OutputStream out) throws IOException {

@@ -13,12 +13,21 @@ import java.util.function.UnaryOperator;
 
 /** The parameters of a read of any source, as the client sent them; {@code null} for one that is absent. */
 record ReadParameters(
-        String from, String limit, String level, String waitMs, String since, String until, String as, String erased) {
+        String from,
+        String limit,
+        String level,
+        String waitMs,
+        String since,
+        String until,
+        String as,
+        String erased,
+        String order) {
 
     static final String SINCE = "since";
     static final String UNTIL = "until";
     static final String AS = "as";
     static final String ERASED = "erased";
+    static final String ORDER = "order";
 
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
@@ -35,13 +44,14 @@ record ReadParameters(
                 query.apply(SINCE),
                 query.apply(UNTIL),
                 query.apply(AS),
-                query.apply(ERASED));
+                query.apply(ERASED),
+                query.apply(ORDER));
     }
 
     /** The same parameters, starting at the end unless they say otherwise. */
     ReadParameters fromEnd() {
         return from == null && since == null
-                ? new ReadParameters("end", limit, level, waitMs, null, until, as, erased)
+                ? new ReadParameters("end", limit, level, waitMs, null, until, as, erased, order)
                 : this;
     }
 
@@ -59,6 +69,30 @@ record ReadParameters(
             throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"erased\" must be \"show\", or absent");
         }
         return erased == null ? source : source.withErased();
+    }
+
+    /** Returns whether the read goes backwards. */
+    boolean isNewestFirst(ReadFormat format) {
+        if (order != null && !"newest".equals(order) && !"oldest".equals(order)) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"order\" must be \"newest\" or \"oldest\"");
+        }
+        if ("newest".equals(order) && (format != ReadFormat.PAGE || waitMs != null)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST,
+                    "order=newest gives pages of JSON, and cannot be combined with \"waitMs\"");
+        }
+        return "newest".equals(order);
+    }
+
+    /** The highest offset of a read that goes backwards. After offset 0, such a read has -1 as its {@code next}. */
+    long newestFrom() {
+        return from == null || "end".equals(from)
+                ? Long.MAX_VALUE
+                : "-1".equals(from) ? -1 : Query.number("from", from, 0, 0, Query.MAX_OFFSET);
+    }
+
+    long newestLimit() {
+        return Query.number("limit", limit, PAGE_ENTRIES, 1, ReadRequest.MAX_PAGE_ENTRIES);
     }
 
     TimeRange times() {

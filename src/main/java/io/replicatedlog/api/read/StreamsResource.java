@@ -2,6 +2,7 @@ package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
 import static io.replicatedlog.api.read.ReadParameters.ERASED;
+import static io.replicatedlog.api.read.ReadParameters.ORDER;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
 import static java.util.concurrent.CompletableFuture.completedFuture;
@@ -101,7 +102,7 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ORDER})
     @LimitedRoles(Scope.READS_NAME)
     public void read(
             @Context HttpServletRequest request,

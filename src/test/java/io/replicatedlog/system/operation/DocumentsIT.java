@@ -55,7 +55,7 @@ class DocumentsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "api, 11",
+        "api, 12",
         "archive, 2",
         "audit, 5",
         "collect-events, 3",

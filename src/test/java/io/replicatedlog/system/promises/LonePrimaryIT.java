@@ -457,8 +457,9 @@ class LonePrimaryIT {
                 .containsKey("Location");
         assertThat(parameters(served, entries))
                 .contains("from", "limit", "level", "waitMs", "Last-Event-ID", "lastEventId");
-        assertThat(answer.getJsonObject("content"))
-                .containsOnlyKeys("application/json", "application/x-ndjson", "text/event-stream");
+        assertThat(answer.getJsonObject("content")).containsOnlyKeys("application/json");
+        assertThat(answer.getJsonObject("x-streamed-content"))
+                .containsOnlyKeys("application/x-ndjson", "text/event-stream");
         assertThat(answer.getJsonObject("headers")).containsKey("ETag");
         assertThat(served.toString()).as("the levels").contains("#/components/schemas/level");
     }

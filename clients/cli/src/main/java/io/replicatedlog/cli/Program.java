@@ -31,6 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class Program {
 
     private static final List<Class<?>> COMMANDS = List.of(
+            RunDevelopmentNode.class,
             InitCluster.class,
             IssueToken.class,
             AppendLines.class,

@@ -17,6 +17,7 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.NewestPage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.StreamName;
 import java.io.IOException;
@@ -54,6 +55,9 @@ final class ReadEntries implements Callable<Integer> {
             paramLabel = "OFFSET",
             description = "An offset, a bookmark, start or end. Default: start.")
     String from = "start";
+
+    @Option(names = "--last", paramLabel = "N", description = "Start with the newest N entries.")
+    Long newest;
 
     @Option(names = "--since", paramLabel = "TIME", description = "Start at a time, such as 2026-12-24T18:00:00Z.")
     OffsetDateTime since;
@@ -95,6 +99,10 @@ final class ReadEntries implements Callable<Integer> {
         if (since != null && !"start".equals(from) || until != null && isFollowing) {
             throw connection.misuse("--since cannot be combined with --from, nor --until with --follow");
         }
+        if (newest != null && (newest < 1 || since != null || !"start".equals(from) || backup != null)) {
+            throw connection.misuse(
+                    "--last must be at least 1, and cannot be combined with --from, --since or --backup");
+        }
         if (backup != null) {
             readBackup();
             return 0;
@@ -111,11 +119,15 @@ final class ReadEntries implements Callable<Integer> {
                 throw connection.misuse(e.getMessage());
             }
             first = since == null ? first : find(feed, since);
+            Bookmark last = until != null
+                    ? find(feed, until)
+                    : newest != null ? end(feed, readLevel.level()) : new Bookmark("", Long.MAX_VALUE);
+            first = newest == null ? first : beforeNewest(feed, last);
             if (isFollowing) {
                 end(feed, Level.COMMITTED); // a follower would try a wrong URL for ever
                 follow(feed, first, out);
             } else {
-                read(feed, first, out);
+                read(feed, first, last, out);
             }
         }
         return 0;
@@ -174,9 +186,25 @@ final class ReadEntries implements Callable<Integer> {
                 .join();
     }
 
+    /** Only counts, so that any number of entries needs no memory. */
+    private Bookmark beforeNewest(Feed feed, Bookmark last) {
+        Bookmark place = last;
+        for (long left = newest; left > 0; ) {
+            NewestPage page = feed.readBefore(
+                            place, (int) Math.min(left, PageSizes.FIRST_PAGE_ENTRIES), readLevel.level())
+                    .toCompletableFuture()
+                    .join();
+            left -= page.entries().size();
+            place = page.next();
+            if (left > 0 && !page.hasMore()) {
+                return new Bookmark(place.logId(), Bookmark.START.offset());
+            }
+        }
+        return place;
+    }
+
     /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
-    private void read(Feed feed, Bookmark first, Lines out) {
-        Bookmark last = until == null ? new Bookmark("", Long.MAX_VALUE) : find(feed, until);
+    private void read(Feed feed, Bookmark first, Bookmark last, Lines out) {
         FeedPage page = feed.read(first, last, PageSizes.FIRST_PAGE_ENTRIES, readLevel.level())
                 .toCompletableFuture()
                 .join();

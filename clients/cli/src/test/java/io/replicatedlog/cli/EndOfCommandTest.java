@@ -404,9 +404,10 @@ class EndOfCommandTest {
                 TABLE.indexOf(row) % 2 == 0 ? Arguments.of(row, "INT", 130) : Arguments.of(row, "TERM", 143));
     }
 
+    /** {@code dev} needs the jar with the server; {@code DevelopmentNodeIT} tests its ends. */
     @Test
     void shouldHaveARowForEachCommand() {
-        assertThat(rows().map(Row::command).filter(name -> !name.startsWith("-")))
+        assertThat(Stream.concat(Stream.of("dev"), rows().map(Row::command).filter(name -> !name.startsWith("-"))))
                 .containsExactlyInAnyOrderElementsOf(Sandbox.commands());
     }
 

@@ -32,6 +32,7 @@ class MistypedArgumentTest {
 
     /** The commands that delete and overwrite nothing, whatever their arguments are. */
     private static final List<String> HARMLESS = List.of(
+            "dev",
             "token",
             "append",
             "read",

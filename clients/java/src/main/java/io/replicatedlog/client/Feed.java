@@ -80,6 +80,30 @@ public class Feed {
     }
 
     /**
+     * Reads the newest entries, the newest first. Nodes before release 0.5.0 refuse this read.
+     *
+     * @see #read(Bookmark, int, Level)
+     */
+    public CompletionStage<NewestPage> readNewest(int limit, Level level) {
+        return newest("", "", limit, level);
+    }
+
+    /**
+     * Reads the entries before a bookmark, the newest first: before {@link NewestPage#next}, or before the {@linkplain #find place of a
+     * time}.
+     *
+     * @see #readNewest
+     */
+    public CompletionStage<NewestPage> readBefore(Bookmark place, int limit, Level level) {
+        return newest("&from=" + Math.max(-1, place.offset() - 1), place.logId(), limit, level);
+    }
+
+    private CompletionStage<NewestPage> newest(String from, String logId, int limit, Level level) {
+        String query = "order=newest" + from + "&limit=" + limit + "&level=" + committed(level);
+        return reader.stage(reader.fetch(NodeRequest.read(selection.path() + query, logId), ReplyJson::newestPage));
+    }
+
+    /**
      * Finds the place of a time in the log: before the first entry with this or a later timestamp. To read what happened
      * between two times, pass their bookmarks to {@link #read(Bookmark, Bookmark, int, Level)}.
      *

@@ -101,6 +101,17 @@ public class LogClient implements AutoCloseable {
     }
 
     /**
+     * Creates a client with the variables of the program {@code replicated-log}: the nodes in {@code REPLICATEDLOG_URL}, by default
+     * {@code http://localhost:8080}, and {@linkplain LogClientBuilder#credentialsFromEnvironment its credentials}.
+     */
+    public static LogClient fromEnvironment() {
+        String urls = LogClientBuilder.variable("REPLICATEDLOG_URL").orElse("http://localhost:8080");
+        return builder(urls.strip().split("\\s*,\\s*"))
+                .credentialsFromEnvironment()
+                .build();
+    }
+
+    /**
      * Appends a message. The stage completes once a majority of the nodes has stored the message:
      *
      * <pre>{@code

@@ -15,6 +15,7 @@ import io.replicatedlog.client.internal.threads.HandlerThreads;
 import io.replicatedlog.client.internal.threads.SystemTime;
 import io.replicatedlog.client.internal.threads.Time;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +65,41 @@ public final class LogClientBuilder {
     public LogClientBuilder token(Supplier<String> current) {
         token = current;
         return this;
+    }
+
+    /**
+     * Takes the {@linkplain #token token} from a file. The client reads the file for each request, so a renewed token needs no restart.
+     *
+     * @throws java.io.UncheckedIOException if the file cannot be read now
+     */
+    public LogClientBuilder tokenFile(Path file) {
+        Credentials.token(file);
+        return token(() -> Credentials.token(file));
+    }
+
+    /**
+     * Trusts only the authorities in a PEM file, such as the {@code ca.pem} of {@code replicated-log init}.
+     *
+     * @throws java.io.UncheckedIOException if the file cannot be read
+     * @throws IllegalArgumentException if it has no certificate
+     */
+    public LogClientBuilder caFile(Path file) {
+        return sslContext(Credentials.trusting(file));
+    }
+
+    /**
+     * Takes the authorities from {@code REPLICATEDLOG_CACERT}, and the token from {@code REPLICATEDLOG_TOKEN_FILE} or else
+     * {@code REPLICATEDLOG_TOKEN}. A variable that is absent or empty changes nothing.
+     */
+    public LogClientBuilder credentialsFromEnvironment() {
+        variable("REPLICATEDLOG_CACERT").map(Path::of).ifPresent(this::caFile);
+        variable("REPLICATEDLOG_TOKEN").ifPresent(text -> token(() -> text));
+        variable("REPLICATEDLOG_TOKEN_FILE").map(Path::of).ifPresent(this::tokenFile);
+        return this;
+    }
+
+    static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 
     /**

@@ -46,6 +46,18 @@ final class ReplyJson {
                         number(page, "committed")));
     }
 
+    static NewestPage newestPage(Reply reply) {
+        JsonObject page = object(reply.body());
+        return new NewestPage(
+                page.getJsonArray("entries").getValuesAs(JsonObject.class).stream()
+                        .map(entry -> feedEntry(entry, reply.logId()))
+                        .toList(),
+                new Bookmark(reply.logId(), page.getJsonNumber("next").longValue() + 1),
+                page.getBoolean("more"),
+                page.getBoolean("trimmed", false),
+                page.getBoolean("erased", false));
+    }
+
     static FeedEvent.Entry feedEntry(JsonObject entry, String logId) {
         FeedEvent.Entry parsed = new FeedEvent.Entry(
                 logId,

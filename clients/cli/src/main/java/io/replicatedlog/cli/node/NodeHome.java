@@ -106,6 +106,10 @@ final class NodeHome implements AutoCloseable {
     }
 
     Path script() {
+        return script(directory);
+    }
+
+    static Path script(Path directory) {
         return directory.resolve(SERVER + "bin/server");
     }
 
@@ -123,6 +127,13 @@ final class NodeHome implements AutoCloseable {
                                         .replace("\n", "\\n")
                                 + '"')
                         .toList());
+    }
+
+    /** Unpacks the server into a new directory, which only the caller knows. */
+    static void unpack(Path jar, Path directory) throws IOException {
+        try (NodeHome home = lock(directory, false).orElseThrow()) {
+            home.unpack(jar);
+        }
     }
 
     /** The directory for the server's own output; empty for its default. */

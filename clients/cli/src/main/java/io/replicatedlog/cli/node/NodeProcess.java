@@ -86,7 +86,7 @@ public final class NodeProcess {
         }
     }
 
-    private static Path jar() throws IOException {
+    static Path jar() throws IOException {
         try {
             return Path.of(NodeProcess.class
                     .getProtectionDomain()

@@ -1,0 +1,67 @@
+package io.replicatedlog.client;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Reads the files that the program {@code replicated-log} also takes. */
+public final class Credentials {
+
+    private Credentials() {}
+
+    /**
+     * Returns the token in a file, without white space and byte-order marks around it.
+     *
+     * @throws UncheckedIOException if the file cannot be read
+     */
+    public static String token(Path file) {
+        try {
+            byte[] bytes = Files.readAllBytes(file);
+            boolean hasUtf16Mark = bytes.length > 0 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
+            return new String(bytes, hasUtf16Mark ? UTF_16 : UTF_8)
+                    .replace("\uFEFF", "")
+                    .strip();
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot read the token file " + file, e);
+        }
+    }
+
+    /**
+     * Returns a context that trusts only the authorities in a PEM file.
+     *
+     * @throws UncheckedIOException if the file cannot be read
+     * @throws IllegalArgumentException if it has no certificate
+     */
+    public static SSLContext trusting(Path file) {
+        try (InputStream pem = Files.newInputStream(file)) {
+            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+            store.load(null, null);
+            for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
+                store.setCertificateEntry("authority" + store.size(), authority);
+            }
+            if (store.size() == 0) {
+                throw new GeneralSecurityException("it is empty");
+            }
+            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            trust.init(store);
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, trust.getTrustManagers(), null);
+            return context;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot read the authorities in " + file, e);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException(file + " is no PEM file with certificates: " + e.getMessage(), e);
+        }
+    }
+}

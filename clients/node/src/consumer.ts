@@ -1,0 +1,387 @@
+// One instance of a consumer. docs/positions.md has the rules, and the format of a position.
+
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import { type Calls, type Page, pathOf, POLL_MS, type Query } from './calls.js';
+import { Delivery, Entry } from './entry.js';
+import {
+  ConflictError,
+  HandlerUnavailableError,
+  HopelessError,
+  LogReplacedError,
+  OutcomeUnknownError,
+  RefusedError,
+  TrimmedError,
+  UnavailableError,
+} from './errors.js';
+import { pause, Warnings } from './nodes.js';
+import type { ConsumeOptions } from './options.js';
+
+const PROGRESS_MS = 1_000;
+const REFRESH_MS = 3_600_000;
+const REQUEST_MS = 10_000;
+const RELEASE_MS = 5_000;
+const HEAD_START_MS = 500;
+const MAX_SUSPECTS = 1_000;
+const MAX_COPIED_CHARACTERS = 100_000;
+const FATAL = 'the instance ended or fell silent while it handled the entry';
+
+interface Position {
+  streams: string;
+  next: number;
+  generation?: number;
+  owner?: string;
+  leaseMs?: number;
+  serial?: number;
+  attempts?: number;
+  waiting?: string;
+  takeOvers?: number;
+  failed?: number;
+  retried?: number;
+  retryUntil?: number;
+  lostBelow?: number;
+}
+
+type Changes = Partial<Position>;
+
+export class Consumer {
+  readonly #own: string;
+  readonly #failed: string;
+  readonly #self = `${hostname().replace(/[^!-~]/g, '_').slice(0, 250)}/${process.pid}/${randomUUID().slice(24)}`;
+  readonly #attempts: number;
+  readonly #leaseMs: number;
+  readonly #signal: AbortSignal | undefined;
+  readonly #warnings: Warnings;
+  #serial = 0;
+
+  #logId = '';
+  /** The position's stream has no known entry from this offset on. */
+  #expected = 0;
+  /** Absent before the first position in this log. */
+  #stored: Position | undefined;
+  /** The next one to store. */
+  #position: Position;
+  /** When this instance sent the stored position; its lease starts then. */
+  #sentAt = -Infinity;
+  #hasProgress = false;
+  /** So many entries below `#suspectEnd` may have ended the previous owner. */
+  #suspects = 0;
+  #suspectEnd = 0;
+
+  constructor(
+    private readonly calls: Calls,
+    private readonly name: string,
+    private readonly streams: string,
+    private readonly handler: (entry: Delivery) => unknown,
+    { attempts = Infinity, leaseMs = 15_000, signal }: ConsumeOptions,
+  ) {
+    if (!/^[\w.~:-]{1,191}$/.test(name)) {
+      throw new TypeError(`Invalid name of a consumer "${name}": expected 1 to 191 of the characters A-Z a-z 0-9 - _ . ~ :`);
+    }
+    this.#own = `consumer:${name}`;
+    this.#failed = `failed:${name}`;
+    if (streams === this.#own || streams === this.#failed) throw new TypeError(`Consumer ${name} cannot read its own stream ${streams}`);
+    if (typeof handler !== 'function') throw new TypeError('A consumer needs a name, its streams and a handler');
+    if (!(attempts >= 1 && leaseMs >= 1_000 && leaseMs <= 3_600_000)) {
+      throw new RangeError('attempts must be at least 1, and leaseMs from 1,000 to 3,600,000');
+    }
+    pathOf(streams);
+    this.#attempts = Math.floor(attempts);
+    this.#leaseMs = Math.round(leaseMs);
+    this.#signal = signal;
+    this.#warnings = new Warnings(`Consumer ${name}`, calls.warn);
+    this.#position = { streams, next: 0 };
+  }
+
+  async run(): Promise<void> {
+    try {
+      while (!this.#isStopped()) await this.#turn();
+    } finally {
+      if (this.#stored?.owner === this.#self) {
+        const released = { owner: '', leaseMs: 0, serial: 0, attempts: 0, waiting: '' };
+        await this.#store(released, undefined, RELEASE_MS).catch(() => undefined); // the lease ends anyway
+      }
+    }
+  }
+
+  #isStopped(): boolean {
+    return this.#signal?.aborted === true || this.calls.nodes.isClosed;
+  }
+
+  /** From a read of the position until anything unexpected happens. */
+  async #turn(): Promise<void> {
+    try {
+      const last = await this.#load();
+      if (!last) return;
+      await this.#standBy(last);
+      await this.#takeOver();
+      while (!this.#isStopped()) await (this.#position.retryUntil ? this.#retry() : this.#work());
+    } catch (error) {
+      if (error instanceof ConflictError || this.#isStopped()) return;
+      if (error instanceof LogReplacedError) {
+        this.#warnings.say('starts over at the position in the new log: the log was restored');
+        [this.#logId, this.#stored] = ['', undefined];
+        return;
+      }
+      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#logId !== '';
+      const mayPass = error instanceof UnavailableError || error instanceof OutcomeUnknownError || isLateToken;
+      if (!mayPass || error instanceof HopelessError) throw error;
+      this.#warnings.failing(error.message);
+      await pause(1_000, this.#signal);
+    }
+  }
+
+  // --- positions
+
+  async #page(streams: string, query: Query): Promise<Page> {
+    const page = await this.calls.page(streams, this.#logId, query, this.#signal, this.calls.deadline(REQUEST_MS));
+    if (!this.#position.waiting) this.#warnings.working();
+    return page;
+  }
+
+  /** @returns the read of the position; nothing while a command is changing it */
+  async #load(): Promise<Page | undefined> {
+    const last = await this.#page(this.#own, { from: 'last' });
+    [this.#logId, this.#expected] = [last.logId, last.next];
+    const { deleted, hold, ...members } = Object(last.entries[0]?.data ?? { deleted: !last.entries[0] }) as Position & Record<string, unknown>;
+    if (hold !== undefined) {
+      this.#warnings.failing('a command is changing its position; if that command has failed, repeat it');
+      await pause(500, this.#signal);
+      return undefined;
+    }
+    let found: Position = members;
+    if (deleted === true) {
+      if (this.#stored && last.entries[0]) {
+        this.#stored = undefined;
+        throw new RefusedError(`Consumer ${this.name} was deleted`, 'deleted');
+      }
+      if (last.erased || (last.start > 0 && !this.#stored)) this.#warnings.say(`has no position, and the log starts at offset ${last.start}`);
+      found = this.#stored ? this.#position : { generation: 0, ...members, streams: this.streams, next: last.start };
+    }
+    this.#requireValid(found, last.next);
+
+    // A copy of this instance's own position is no reason to repeat the entries behind it.
+    const isSame = this.#stored && found.owner === this.#self && found.generation === this.#position.generation;
+    this.#position = { ...found, next: isSame ? Math.max(found.next, this.#position.next) : found.next, waiting: '' };
+    this.#stored = found;
+    return last;
+  }
+
+  #requireValid({ streams, next, failed = 0, retried = 0, retryUntil = 0, lostBelow = 0 }: Position, end: number): void {
+    const hasOffsets = [next, failed, retried, retryUntil, lostBelow].every((value) => Number.isInteger(value) && value >= 0 && value <= end);
+    if (hasOffsets && streams === this.streams) return;
+    const why = hasOffsets ? `has a position in ${streams}, not in ${this.streams}` : 'has no valid position';
+    const rewind = `replicated-log consumers rewind ${this.name} --streams '${this.streams}' --to OFFSET`;
+    throw new RefusedError(`Consumer ${this.name} ${why}; use another name, or run: ${rewind}`, 'invalid-position');
+  }
+
+  /** Stores the position with these changes, behind the record of a failed entry. A failure changes nothing. */
+  async #store(changes: Changes = {}, record?: object, timeoutMs = REQUEST_MS): Promise<void> {
+    const members = { ...this.#position, owner: this.#self, leaseMs: this.#leaseMs, serial: ++this.#serial, ...changes };
+    const kept = Object.entries(members).filter(([name, value]) => value || name === 'next' || name === 'generation');
+    const position = Object.fromEntries(kept) as unknown as Position;
+    const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
+    const sentAt = performance.now();
+    const { offset, count } = await this.calls.append(values, sentAt + timeoutMs, { expect: { [this.#own]: this.#expected } }, this.#logId);
+    [this.#expected, this.#sentAt] = [offset + count, sentAt];
+    [this.#stored, this.#position, this.#hasProgress] = [position, { ...position }, false];
+  }
+
+  /** Waits, and ends the turn if another writer stores a position. */
+  async #watch(waitMs: number): Promise<void> {
+    const page = await unlessTrimmed(this.#page(this.#own, { from: this.#expected, limit: 1, waitMs: Math.ceil(waitMs) }));
+    if (page instanceof TrimmedError || page.entries.length > 0) throw new ConflictError('The position has changed', 'end-moved');
+  }
+
+  // --- ownership
+
+  /** Returns once this instance may take over. Only time in which the owner has work, and the log answers, counts. */
+  async #standBy(last: Page): Promise<void> {
+    const { owner, leaseMs = 0, retryUntil, waiting } = this.#stored ?? {};
+    const storedMs = last.entries[0]?.timestamp;
+    if (owner !== this.#self) this.#suspects = 0;
+    if (!owner || owner === this.#self || storedMs === undefined) return;
+    const isStale = this.#serial === 0 && Date.now() >= storedMs + 2 * leaseMs;
+    const refreshAt = performance.now() + REFRESH_MS;
+    let unreadMs: number | undefined;
+    for (let from = this.#position.next; unreadMs === undefined; ) {
+      await this.#watch(HEAD_START_MS);
+      const page = await unlessTrimmed(this.#page(this.streams, { from, limit: 100 }));
+      if (page instanceof TrimmedError || retryUntil || performance.now() >= refreshAt) {
+        unreadMs = storedMs;
+      } else {
+        unreadMs = page.entries.find(({ stream }) => this.#reads(stream))?.timestamp;
+        from = page.next;
+      }
+    }
+    const wasIdle = unreadMs >= storedMs + leaseMs;
+    const partMs = Math.min(POLL_MS, leaseMs / 6 + 1);
+    for (let leftMs = wasIdle || isStale ? HEAD_START_MS : leaseMs; leftMs > 0; leftMs -= partMs) await this.#watch(partMs);
+    if (this.#attempts < Infinity && !wasIdle && !waiting) this.#suspects = MAX_SUSPECTS;
+  }
+
+  async #takeOver(): Promise<void> {
+    const isNew = this.#stored?.owner !== this.#self;
+    await this.#store({ takeOvers: 0 });
+    if (isNew) this.#suspectEnd = this.#expected;
+  }
+
+  /** A consumer reads the streams of consumers only if it asks for them, and never its own. */
+  #reads(stream: string): boolean {
+    const isAsked = ['consumer:', 'failed:'].every((kind) => !stream.startsWith(kind) || this.streams.startsWith(kind));
+    return isAsked && stream !== this.#own && stream !== this.#failed;
+  }
+
+  // --- entries
+
+  /** Handles one page. */
+  async #work(): Promise<void> {
+    const from = this.#position.next;
+    const page = await unlessTrimmed(this.#page(this.streams, { from, waitMs: this.#hasProgress ? 250 : POLL_MS }));
+    // From 0, a node is silent about a stream that it has forgotten.
+    if (page instanceof TrimmedError || (from === 0 && page.start > 0)) return this.#passTrim({ next: page.start }, page.start);
+    for (const entry of page.entries.filter(({ stream }) => this.#reads(stream))) {
+      this.#position.next = entry.offset;
+      await this.#handle(entry, entry.offset, this.#position.generation ?? 0, { next: entry.offset + 1 });
+    }
+    this.#position.next = page.next;
+    if (performance.now() >= this.#sentAt + (this.#hasProgress ? PROGRESS_MS : REFRESH_MS)) await this.#store({ attempts: 0 });
+    else if (page.entries.length === 0) await this.#watch(0);
+  }
+
+  async #passTrim(passed: Changes, start: number): Promise<void> {
+    this.#warnings.say(`may have lost entries below offset ${start}: the log was trimmed`);
+    await this.#store({ ...passed, lostBelow: start, attempts: 0 });
+  }
+
+  /** Handles one page of the failed entries that an operator has asked for. */
+  async #retry(): Promise<void> {
+    const { retried: from = 0, retryUntil = 0 } = this.#position;
+    if (from >= retryUntil) return this.#store({ retryUntil: 0, attempts: 0 });
+    const page = await unlessTrimmed(this.#page(this.#failed, { from }));
+    if (page instanceof TrimmedError) return this.#passTrim({ retried: Math.min(page.start, retryUntil) }, page.start);
+    for (const record of page.entries.filter(({ offset }) => offset < retryUntil)) {
+      this.#position.retried = record.offset;
+      const passed = { retried: record.offset + 1, failed: Math.max(0, (this.#position.failed ?? 0) - 1) };
+      const entry = await this.#original(record);
+      if (entry) await this.#handle(entry, record.offset, -record.offset, passed);
+      else Object.assign(this.#position, passed);
+    }
+    this.#position.retried = Math.min(retryUntil, page.next);
+  }
+
+  /** The entry that a record names; its copy after a trim; nothing if it is erased or lost. */
+  async #original(record: Entry): Promise<Entry | undefined> {
+    const { stream, offset, message } = Object(record.data) as Record<string, unknown>;
+    if (typeof stream !== 'string' || typeof offset !== 'number') return undefined;
+    const entry = await unlessTrimmed(this.#reread(stream, offset));
+    if (!(entry instanceof TrimmedError)) return entry;
+    if (typeof message === 'string') return new Entry(record.logId, { stream, offset, message, timestamp: record.timestamp });
+    this.#position.lostBelow = Math.max(this.#position.lostBelow ?? 0, record.offset + 1);
+    return undefined;
+  }
+
+  async #reread(stream: string, offset: number): Promise<Entry | undefined> {
+    const page = await this.#page(stream, { from: offset, limit: 1 });
+    if (page.start > offset) throw new TrimmedError('The entry is trimmed', page.start);
+    return page.entries.find((entry) => entry.offset === offset);
+  }
+
+  /** Repeats an entry until it is handled, set aside or erased. `passed` are the position's members behind it. */
+  async #handle(entry: Entry, place: number, generation: number, passed: Changes): Promise<void> {
+    const isSuspect = this.#suspects > 0 && place < this.#suspectEnd;
+    const isFirstSuspect = isSuspect && this.#suspects === MAX_SUSPECTS;
+    let failures = isFirstSuspect ? this.#stored?.attempts || Math.min(1, this.#attempts - 1) : 0;
+    this.#suspects = isSuspect ? this.#suspects - 1 : 0;
+
+    let why = FATAL;
+    for (let outages = 0; ; ) {
+      if (failures >= this.#attempts) return this.#setAside(entry, failures, why, passed);
+      this.#requireRunning();
+      // The next owner counts these attempts if the entry ends this process.
+      this.#position.attempts = isSuspect ? Math.max(2, failures + 1) : 0;
+      const dueAt = this.#sentAt + Math.min(this.#leaseMs / 3, this.#hasProgress ? PROGRESS_MS : Infinity);
+      if (isSuspect || this.#stored?.attempts || performance.now() >= dueAt) await this.#store();
+      const failure = await this.#deliver(new Delivery(entry, generation, failures + 1), passed);
+      if (!failure) return;
+      this.#requireRunning();
+      const outage = outageIn(failure.error);
+      if (outage) {
+        this.#warnings.failing(`its handler is unavailable: ${outage}`);
+        await this.#wait(Math.min(5_000, 250 * 2 ** outages++), outage);
+      } else {
+        [failures, why] = [failures + 1, String(failure.error)];
+        this.#warnings.say(`has failed in attempt ${failures} at offset ${entry.offset}: ${(failure.error as Error | undefined)?.stack ?? why}`);
+        await this.#wait(failures >= this.#attempts ? 0 : Math.min(60_000, 500 * 2 ** failures), '');
+      }
+      if (!(await unlessTrimmed(this.#reread(entry.stream, entry.offset)))) return this.#pass(passed);
+    }
+  }
+
+  #requireRunning(): void {
+    if (this.#isStopped()) throw new UnavailableError('The consumer stops');
+  }
+
+  #pass(passed: Changes): void {
+    Object.assign(this.#position, passed, { attempts: 0, waiting: '' });
+    this.#hasProgress = true;
+  }
+
+  /** Renews the lease beside the handler. */
+  async #deliver(delivery: Delivery, passed: Changes): Promise<{ error: unknown } | undefined> {
+    let renewals = Promise.resolve();
+    const timer = setInterval(() => {
+      renewals = renewals.then(() => this.#store());
+      renewals.catch(() => clearInterval(timer));
+    }, this.#leaseMs / 3);
+    let failure: { error: unknown } | undefined;
+    try {
+      await this.handler(delivery);
+    } catch (error) {
+      failure = { error };
+    }
+    clearInterval(timer);
+    await renewals.finally(() => failure ?? this.#pass(passed));
+    return failure;
+  }
+
+  /** Keeps the lease, and tells operators of an outage. */
+  async #wait(ms: number, outage: string): Promise<void> {
+    for (const end = performance.now() + ms; performance.now() < end; ) {
+      if ((this.#stored?.waiting ?? '') !== outage || performance.now() >= this.#sentAt + this.#leaseMs / 3) await this.#store({ waiting: outage });
+      await this.#watch(Math.max(1, Math.min(POLL_MS, this.#leaseMs / 3, end - performance.now())));
+    }
+  }
+
+  async #setAside({ stream, offset, message }: Entry, attempts: number, why: string, passed: Changes): Promise<void> {
+    // The stream and the offset come first, because the log finds the record by them when the entry is erased.
+    const record = { stream, offset, attempts, error: printable(why, 1_000) };
+    const changes = { ...passed, failed: (passed.failed ?? this.#position.failed ?? 0) + 1, attempts: 0, waiting: '' };
+    this.#warnings.say(`sets the entry at offset ${offset} aside in ${this.#failed}`);
+    try {
+      await this.#store(changes, message.length <= MAX_COPIED_CHARACTERS ? { ...record, message } : record);
+    } catch (error) {
+      if (!(error instanceof RefusedError) || ![400, 413].includes(error.status)) throw error;
+      await this.#store(changes, record); // the log has a lower limit for messages
+    }
+  }
+}
+
+async function unlessTrimmed<T>(read: Promise<T>): Promise<T | TrimmedError> {
+  try {
+    return await read;
+  } catch (error) {
+    if (error instanceof TrimmedError) return error;
+    throw error;
+  }
+}
+
+/** The reason of a `HandlerUnavailableError`, also if that is the cause of the error; otherwise nothing. */
+function outageIn(error: unknown, depth = 20): string {
+  if (error instanceof HandlerUnavailableError) return printable(error.message, 300) || 'it is unavailable';
+  return error instanceof Error && depth > 0 ? outageIn(error.cause, depth - 1) : '';
+}
+
+function printable(text: string, length: number): string {
+  return text.slice(0, length).replace(/[\p{C}\p{Zl}\p{Zp}]+/gu, ' ').trim();
+}

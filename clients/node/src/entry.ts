@@ -1,0 +1,79 @@
+import { inspect } from 'node:util';
+import { ErasedError } from './errors.js';
+
+/** An entry as a node sends it. */
+export interface Stored {
+  offset: number;
+  timestamp: number;
+  message: string;
+  stream?: string;
+  by?: string;
+  erased?: boolean;
+}
+
+/** An entry of the log. `T` is the type that you expect of `data`; nothing checks it. */
+export class Entry<T = unknown> {
+  readonly offset: number;
+  /** In milliseconds since 1970. */
+  readonly timestamp: number;
+  /** Empty for an entry without a stream. */
+  readonly stream: string;
+  /** The name in the writer's token; may be empty. */
+  readonly by: string;
+  readonly erased: boolean;
+  readonly #message: string;
+
+  constructor(
+    readonly logId: string,
+    stored: Stored,
+  ) {
+    this.offset = stored.offset;
+    this.timestamp = stored.timestamp;
+    this.stream = stored.stream ?? '';
+    this.by = stored.by ?? '';
+    this.erased = stored.erased ?? false;
+    this.#message = stored.message;
+  }
+
+  /** The text as it is stored. Throws an `ErasedError` for an erased entry. */
+  get message(): string {
+    if (this.erased) throw new ErasedError(`The entry at offset ${this.offset} of ${this.stream || 'the log'} is erased`, 'erased');
+    return this.#message;
+  }
+
+  /** The value of a message that is JSON; otherwise its text. */
+  get data(): T {
+    const { message } = this;
+    try {
+      return JSON.parse(message) as T;
+    } catch {
+      return message as T;
+    }
+  }
+
+  /** The same for each delivery of this entry, and for no other entry. */
+  get id(): string {
+    return `${this.logId}:${this.offset}`;
+  }
+
+  toJSON(): object {
+    return { ...this, message: this.#message };
+  }
+
+  [inspect.custom](): object {
+    return this.toJSON();
+  }
+}
+
+/** An entry for the handler of a consumer. */
+export class Delivery<T = unknown> extends Entry<T> {
+  constructor(
+    entry: Entry,
+    /** A replay has another one. */
+    readonly generation: number,
+    /** Counts from 1. */
+    readonly attempt: number,
+  ) {
+    super(entry.logId, { ...entry, message: entry.message });
+  }
+}

@@ -1,0 +1,60 @@
+/** A call has failed. The message names the cause, and never has a token. */
+export class LogError extends Error {
+  override name = this.constructor.name;
+}
+
+/** Nothing was stored, and the same call would be refused again. `type` names the problem, as the HTTP API does. */
+export class RefusedError extends LogError {
+  constructor(
+    message: string,
+    readonly type: string,
+    readonly status = 0,
+  ) {
+    super(message);
+  }
+}
+
+/** A stream has other entries than the append expects. */
+export class ConflictError extends RefusedError {}
+
+/** The log was restored or replaced, so earlier offsets may mean other entries. */
+export class LogReplacedError extends RefusedError {}
+
+/** A message that the call needs is erased. */
+export class ErasedError extends RefusedError {}
+
+/** Entries that the call needs are trimmed, or may be. The log has those from `start` on. */
+export class TrimmedError extends RefusedError {
+  constructor(
+    message: string,
+    readonly start: number,
+  ) {
+    super(message, 'trimmed', 410);
+  }
+}
+
+/** Nothing was stored. The same call may succeed later. */
+export class UnavailableError extends LogError {}
+
+/** No node can be used with the client's settings. */
+export class HopelessError extends UnavailableError {
+  override name = 'UnavailableError';
+}
+
+/** The append may be in the log, or still arrive there. Repeat it with `key`, and it is stored once. */
+export class OutcomeUnknownError extends LogError {
+  constructor(
+    message: string,
+    readonly key: string,
+  ) {
+    super(message);
+  }
+}
+
+/**
+ * A handler throws this if it cannot work on any entry now. The consumer waits, and counts no attempt.
+ * Operators see the message, so it must not quote an entry.
+ */
+export class HandlerUnavailableError extends Error {
+  override name = 'HandlerUnavailableError';
+}

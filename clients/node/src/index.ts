@@ -1,0 +1,14 @@
+export { Delivery, Entry } from './entry.js';
+export {
+  ConflictError,
+  ErasedError,
+  HandlerUnavailableError,
+  LogError,
+  LogReplacedError,
+  OutcomeUnknownError,
+  RefusedError,
+  TrimmedError,
+  UnavailableError,
+} from './errors.js';
+export { Log } from './log.js';
+export type { AppendOptions, Appended, CallOptions, ConsumeOptions, FollowOptions, LogOptions, NewestOptions, ReadOptions } from './options.js';

@@ -1,0 +1,64 @@
+export interface LogOptions {
+  /** A PEM file with the authorities to trust. Default: those of Node. */
+  caFile?: string;
+  token?: string;
+  /** Read for each request, so a renewed token needs no restart. */
+  tokenFile?: string;
+  /** The time for which a request is repeated. Default: 30 s. */
+  timeoutMs?: number;
+  /** Receives the warnings of followers and consumers. Default: `console.warn`. */
+  warn?: (line: string) => void;
+}
+
+export interface CallOptions {
+  signal?: AbortSignal;
+  /** Replaces the client's time-out. */
+  timeoutMs?: number;
+}
+
+export interface AppendOptions extends CallOptions {
+  /** With the same key, a later call stores nothing either. */
+  key?: string;
+  /** Says for some streams that they have no entry from an offset on, or with `null` that they are empty. */
+  expect?: Record<string, number | null>;
+  /** How many nodes must hold the entries before the answer. */
+  w?: number | 'majority' | 'all';
+}
+
+/** Where an append is stored: `count` entries from `offset` on. */
+export interface Appended {
+  offset: number;
+  count: number;
+  logId: string;
+}
+
+export interface FollowOptions {
+  /** The first offset; 0 by default. `'oldest'` accepts that earlier entries are trimmed. */
+  start?: number | 'oldest' | 'end';
+  since?: Date;
+  /** To continue after an entry, pass its `offset + 1` as `start`, and its `logId`. */
+  logId?: string;
+  signal?: AbortSignal;
+}
+
+export interface ReadOptions extends FollowOptions {
+  until?: Date;
+}
+
+export interface NewestOptions {
+  limit?: number;
+  /** The highest offset; by default the end of the log. */
+  start?: number;
+  /** Only entries from before this time. */
+  until?: Date;
+  signal?: AbortSignal;
+}
+
+export interface ConsumeOptions {
+  /** After so many failures, an entry is set aside in `failed:NAME`. Default: no limit. */
+  attempts?: number;
+  /** How long this instance may be silent before another one takes over. Default: 15 s. */
+  leaseMs?: number;
+  /** Ends the consumer after the present entry. */
+  signal?: AbortSignal;
+}

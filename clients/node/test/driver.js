@@ -1,0 +1,50 @@
+// Makes the calls of ../../scenarios.txt: a line with a URL and a call comes in, and a line with its result goes out.
+
+import { createInterface } from 'node:readline';
+import { HandlerUnavailableError, Log, OutcomeUnknownError, RefusedError, UnavailableError } from 'replicated-log';
+
+async function messages(entries, most) {
+  const found = [];
+  for await (const entry of entries) {
+    if (found.push(entry.erased ? '(erased)' : entry.message) === most) break;
+  }
+  return found.join(' ');
+}
+
+async function consume(log, streams, count, attempts) {
+  const seen = [];
+  const stop = new AbortController();
+  const handle = async ({ message, generation, attempt }) => {
+    seen.push(message + (generation < 0 ? '@retry' : generation ? `@${generation}` : '') + (attempt > 1 ? `/${attempt}` : ''));
+    if (seen.length === count) stop.abort();
+    if (message === 'bad') throw new Error('no such product');
+    if (message === 'away' && seen.length < 3) throw new HandlerUnavailableError('no database');
+  };
+  await log.consume('c', streams, handle, { attempts, signal: stop.signal });
+  return seen.join(' ');
+}
+
+const ok = () => 'ok';
+const calls = {
+  append: (log, stream, [value], { key, expect }) => log.append(stream, value, { key, expect: expect && { [stream]: null } }).then(ok),
+  'append-all': (log, stream, [value, other, second]) => log.appendAll({ [stream]: [value], [other]: [second] }).then(ok),
+  decide: (log, stream) => log.decide(stream, (entries) => [`saw-${entries.length}`]).then(ok),
+  read: (log, stream, _, options) => messages(log.read(stream, { logId: options.log })),
+  newest: (log, stream, [limit]) => messages(log.readNewest(stream, { limit: Number(limit) })),
+  follow: (log, stream, [count]) => messages(log.follow(stream), Number(count)),
+  consume: (log, stream, [count], { attempts }) => consume(log, stream, Number(count), attempts && Number(attempts)),
+};
+
+function outcome(error) {
+  if (error instanceof RefusedError) return `refused ${error.type}`;
+  if (error instanceof OutcomeUnknownError) return 'unknown';
+  if (error instanceof UnavailableError) return 'unavailable';
+  throw error;
+}
+
+for await (const line of createInterface(process.stdin)) {
+  const [url, name, stream, ...words] = line.split(' ');
+  const log = new Log(url, { timeoutMs: 8_000 });
+  console.log(await calls[name](log, stream, words, Object.fromEntries(words.map((word) => word.split('=')))).catch(outcome));
+  await log.close();
+}

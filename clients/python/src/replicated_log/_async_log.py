@@ -1,0 +1,212 @@
+"""The client that runs in asyncio."""
+
+import asyncio
+import inspect
+import os
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
+from datetime import datetime
+from typing import Any, cast
+
+import httpx
+
+from . import _settings
+from ._calls import Calls, Start, WriteConcern
+from ._consumer import Consumer
+from ._nodes import Nodes
+from ._steps import Call, Emit, Pause, Send, Step, Steps, Stopped, T
+from ._types import Appended, Delivery, Entry
+
+
+class AsyncLog:
+    """A client of the nodes at these URLs. Make one for an event loop. Functions that it calls may be async.
+
+    `timeout` is the time in seconds for which a request is repeated.
+    """
+
+    def __init__(
+        self,
+        urls: str | Sequence[str],
+        *,
+        ca_file: str | os.PathLike[str] | None = None,
+        token: str | None = None,
+        token_file: str | os.PathLike[str] | None = None,
+        timeout: float = 30,
+    ) -> None:
+        self._calls = Calls(Nodes(urls, token, token_file), timeout)
+        self._http = _settings.PerProcess(httpx.AsyncHTTPTransport, ca_file)
+
+    @classmethod
+    def from_env(cls, *, timeout: float = 30) -> "AsyncLog":
+        """Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN."""
+        return cls(**_settings.from_env(), timeout=timeout)
+
+    async def append(
+        self,
+        stream: str,
+        value: object,
+        *,
+        key: str | None = None,
+        expect: Mapping[str, int | None] | None = None,
+        w: WriteConcern | None = None,
+        timeout: float | None = None,
+    ) -> Appended:
+        """Stores a text as it is, and any other value as JSON. See `append_all` for the options."""
+        return await self.append_all({stream: [value]}, key=key, expect=expect, w=w, timeout=timeout)
+
+    async def append_all(
+        self,
+        values: Mapping[str, Iterable[object]],
+        *,
+        key: str | None = None,
+        expect: Mapping[str, int | None] | None = None,
+        w: WriteConcern | None = None,
+        timeout: float | None = None,
+    ) -> Appended:
+        """Stores the values of each stream: all of them once, or none.
+
+        With the same `key`, a later call stores nothing either. `expect` says for some streams that they have no entry from an
+        offset on, or with None that they are empty; otherwise the call raises ConflictError.
+        """
+        return await self._run(self._calls.append(values, self._calls.deadline(timeout), key=key, expect=expect, w=w))
+
+    def read(
+        self,
+        streams: str | None = None,
+        *,
+        start: Start = 0,
+        since: datetime | None = None,
+        until: datetime | None = None,
+        log_id: str = "",
+    ) -> AsyncIterator[Entry]:
+        """Yields the entries of a stream, of a prefix like "order-*", or of the whole log, up to the present end.
+
+        Raises TrimmedError if entries from `start` on are trimmed; "oldest" accepts that. To continue later, pass the last
+        entry's `offset + 1` and its `log_id`. An erased entry keeps its place, and its `data` raises ErasedError.
+        """
+        return self._entries(self._calls.read(streams, start, since, until, log_id))
+
+    def read_newest(
+        self, streams: str | None = None, limit: int | None = None, *, start: int | None = None, until: datetime | None = None
+    ) -> AsyncIterator[Entry]:
+        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time."""
+        return self._entries(self._calls.read_newest(streams, limit, start, until))
+
+    def follow(
+        self,
+        streams: str | None = None,
+        *,
+        start: Start = 0,
+        since: datetime | None = None,
+        log_id: str = "",
+        stop: asyncio.Event | None = None,
+    ) -> AsyncIterator[Entry]:
+        """As `read`, and then yields each new entry until `stop` is set. It waits through outages of the log."""
+        return self._entries(self._calls.follow(streams, start, since, log_id, self._is_stopped(stop)), self._is_stopped(stop))
+
+    async def decide(
+        self,
+        stream: str,
+        decision: Callable[[list[Entry]], Iterable[object] | None | Awaitable[Iterable[object] | None]],
+        *,
+        timeout: float | None = None,
+    ) -> Appended | None:
+        """Reads a stream, and appends the values that `decision` returns, unless another writer was faster. Then it starts again.
+
+        Returns None if there is nothing to append. Raises TrimmedError or ErasedError if the stream has lost entries.
+        """
+        return await self._run(self._calls.decide(stream, decision, self._calls.deadline(timeout)))
+
+    async def consume(
+        self,
+        name: str,
+        streams: str,
+        handler: Callable[[Delivery], object],
+        *,
+        attempts: int | None = None,
+        lease: float = 15,
+        stop: asyncio.Event | None = None,
+    ) -> None:
+        """Calls the handler for each entry, in order and at least once, until `stop` is set or the task is cancelled.
+
+        If the handler raises, the entry is repeated; after `attempts` it is set aside. Of all instances with one name, one is
+        active. Another one takes over once that has been silent for `lease` seconds.
+        """
+        await self._run(Consumer(self._calls, name, streams, handler, attempts, lease, self._is_stopped(stop)).run())
+
+    async def close(self) -> None:
+        """Closes the connections. Stop consumers first, so that they can release their names."""
+        self._calls.nodes.is_closed = True
+        await self._http.get().aclose()
+
+    async def __aenter__(self) -> "AsyncLog":
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    def _is_stopped(self, stop: asyncio.Event | None) -> Callable[[], bool]:
+        return lambda: self._calls.nodes.is_closed or stop is not None and stop.is_set()
+
+    async def _entries(self, steps: Steps[None], is_stopped: Callable[[], bool] = bool) -> AsyncIterator[Entry]:
+        with suppress(Stopped):
+            while isinstance(step := await self._advance(steps), Emit):
+                for entry in step.entries:
+                    if is_stopped():
+                        return
+                    yield entry
+
+    async def _run(self, steps: Steps[T]) -> T:
+        return cast(T, await self._advance(steps))
+
+    async def _advance(self, steps: Steps[T]) -> T | Emit:
+        """Carries steps out until they end, or have entries for the caller."""
+        resume: Callable[[Any], Step] = steps.send
+        result: Any = None
+        while True:
+            try:
+                step = resume(result)
+            except StopIteration as end:
+                return cast(T, end.value)
+            if isinstance(step, Emit):
+                return step
+            try:
+                resume, result = steps.send, await self._carry_out(step)
+            except BaseException as error:
+                resume, result = steps.throw, error
+
+    async def _carry_out(self, step: Send | Pause | Call) -> Any:
+        if isinstance(step, Pause):
+            return await asyncio.sleep(max(0, step.seconds))
+        if isinstance(step, Call):
+            return await self._call(step)
+        # In a task of its own, because older releases of anyio lose a cancellation that comes while they connect.
+        sending = asyncio.ensure_future(self._send(step.request))
+        try:
+            return await asyncio.shield(sending)
+        finally:
+            sending.cancel()
+
+    async def _send(self, request: httpx.Request) -> httpx.Response:
+        response = await self._http.get().handle_async_request(request)
+        try:
+            await response.aread()
+        finally:
+            await response.aclose()
+        return response
+
+    async def _call(self, call: Call) -> Any:
+        result = call.function(call.argument)
+        if not inspect.isawaitable(result):
+            return result
+        running = asyncio.ensure_future(result)
+        try:
+            while call.meanwhile is not None and not (await asyncio.wait([running], timeout=call.seconds))[0]:
+                await self._run(call.meanwhile())
+            await asyncio.wait([running])
+            if running.cancelled():  # not this task, so it counts as a failure of the function
+                raise RuntimeError("The function has ended with a CancelledError")
+            return running.result()
+        finally:
+            if running.cancel():
+                await asyncio.wait([running])  # the name is released only when the handler has ended

@@ -1,0 +1,394 @@
+"""One instance of a consumer. docs/positions.md has the rules, and the format of a position."""
+
+import inspect
+import os
+import re
+import socket
+import time
+import uuid
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any
+
+from ._calls import POLL_MS, Calls, Page, path_of, text_of
+from ._nodes import LOGGER, HopelessError, Warnings
+from ._steps import Call, Pause, Steps, Stopped, WrongFunctionError
+from ._types import (
+    ConflictError,
+    Delivery,
+    Entry,
+    HandlerUnavailableError,
+    LogError,
+    LogReplacedError,
+    OutcomeUnknownError,
+    RefusedError,
+    TrimmedError,
+    UnavailableError,
+)
+
+PROGRESS_SECONDS = 1
+REFRESH_SECONDS = 3_600
+REQUEST_SECONDS = 10
+RELEASE_SECONDS = 5
+HEAD_START_MS = 500
+MAX_SUSPECTS = 1_000
+MAX_COPIED_CHARACTERS = 100_000
+FATAL = "the instance ended or fell silent while it handled the entry"
+
+_OFFSETS = ("next", "failed", "retried", "retryUntil", "lostBelow")
+_OF_OWNER = ("owner", "leaseMs", "serial", "waiting", "takeOvers")
+
+
+class Consumer:
+    """Not thread-safe. While the handler runs, only `_renew` uses this object."""
+
+    def __init__(
+        self,
+        calls: Calls,
+        name: str,
+        streams: str,
+        handler: Callable[[Delivery], Any],
+        attempts: int | None,
+        lease: float,
+        is_stopped: Callable[[], bool],
+    ) -> None:
+        if not re.fullmatch(r"[A-Za-z0-9_.~:-]{1,191}", name):
+            raise ValueError(f"Invalid name of a consumer {name!r}: expected 1 to 191 of the characters A-Z a-z 0-9 - _ . ~ :")
+        self._own, self._failed = f"consumer:{name}", f"failed:{name}"
+        if streams in (self._own, self._failed):
+            raise ValueError(f"Consumer {name} cannot read its own stream {streams}")
+        if attempts is not None and attempts < 1 or not 1 <= lease <= 3_600:
+            raise ValueError("attempts must be at least 1, and the lease from 1 to 3,600 s")
+        path_of(streams)
+        self._calls, self._name, self._streams, self._handler = calls, name, streams, handler
+        self._attempts, self._lease, self._is_stopped = attempts, lease, is_stopped
+        host = re.sub(r"[^!-~]", "_", socket.gethostname())[:250]
+        self._self = f"{host}/{os.getpid()}/{uuid.uuid4().hex[:12]}"
+        self._warnings = Warnings(f"Consumer {name}")
+        self._serial = 0
+
+        self._log_id = ""
+        self._expected = 0  # the position's stream has no known entry from this offset on
+        self._stored: dict[str, Any] = {}  # empty before the first position in this log
+        self._position: dict[str, Any] = {}  # the next one to store
+        self._sent = float("-inf")  # when this instance sent the stored position; its lease starts then
+        self._has_progress = False
+        self._suspects = 0  # so many entries below `_suspect_end` may have ended the previous owner
+        self._suspect_end = 0
+        self._interruption: LogError | None = None  # of a renewal beside the handler
+
+    def run(self) -> Steps[None]:
+        try:
+            while True:
+                yield from self._turn()
+        except GeneratorExit:
+            raise
+        except BaseException as end:  # also Ctrl-C, and the cancellation of a task
+            if self._stored.get("owner") == self._self:
+                with suppress(LogError):
+                    yield from self._release()
+            if not isinstance(end, Stopped):
+                raise
+
+    def _turn(self) -> Steps[None]:
+        """From a read of the position until anything unexpected happens."""
+        try:
+            last = yield from self._load()
+            if last is not None:
+                yield from self._stand_by(last)
+                yield from self._take_over()
+                while True:
+                    yield from (self._retry() if self._position.get("retryUntil") else self._work())
+        except ConflictError:
+            pass
+        except LogReplacedError:
+            LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored", self._name)
+            self._log_id, self._stored, self._position = "", {}, {}
+        except HopelessError:
+            raise
+        except (UnavailableError, OutcomeUnknownError, RefusedError) as error:
+            if isinstance(error, RefusedError) and not (error.status == 401 and self._log_id):  # a token may be renewed late
+                raise
+            self._warnings.failing(error)
+            yield Pause(1)
+
+    # --- positions
+
+    def _page(self, streams: str, query: dict[str, object]) -> Steps[Page]:
+        page = yield from self._calls.page(streams, self._log_id, query, self._calls.deadline(REQUEST_SECONDS), self._is_stopped)
+        if "waiting" not in self._position:
+            self._warnings.working()
+        return page
+
+    def _load(self) -> Steps[Page | None]:
+        """Returns the read of the position, or None while a command is changing it."""
+        last = yield from self._page(self._own, {"from": "last"})
+        self._log_id, self._expected = last.log_id, last.next
+        found = last.entries[0].data if last.entries else {"deleted": True}
+        if isinstance(found, dict) and "hold" in found:
+            self._warnings.failing("a command is changing its position; if that command has failed, repeat it")
+            yield Pause(0.5)
+            return None
+        if isinstance(found, dict) and found.pop("deleted", False):
+            if self._stored and last.entries:
+                self._stored = {}
+                raise RefusedError(f"Consumer {self._name} was deleted", type="deleted")
+            if last.body.get("erased") or last.body["start"] > 0 and not self._stored:
+                LOGGER.warning("Consumer %s has no position, and the log starts at offset %s", self._name, last.body["start"])
+            found = self._position or {"generation": 0, **found, "streams": self._streams, "next": last.body["start"]}
+        self._require_valid(found, last.next)
+
+        # A copy of this instance's own position is no reason to repeat the entries behind it.
+        is_same = found.get("owner") == self._self and found.get("generation") == self._position.get("generation")
+        done = max(found["next"], self._position["next"]) if is_same else found["next"]
+        self._stored, self._position = found, {**found, "next": done}
+        self._position.pop("waiting", None)
+        return last
+
+    def _require_valid(self, found: Any, end: int) -> None:
+        if not isinstance(found, dict) or "next" not in found:
+            why = "has no valid position"
+        elif found.get("streams") != self._streams:
+            why = f"has a position in {found.get('streams')}, not in {self._streams}"
+        elif not all(type(found.get(name, 0)) is int and 0 <= found.get(name, 0) <= end for name in _OFFSETS):
+            why = "has a position with a wrong offset"
+        else:
+            return
+        rewind = f"replicated-log consumers rewind {self._name} --streams '{self._streams}' --to OFFSET"
+        raise RefusedError(f"Consumer {self._name} {why}; use another name, or run: {rewind}", type="invalid-position")
+
+    def _store(self, changes: dict[str, Any] = {}, record: str = "", seconds: float = REQUEST_SECONDS) -> Steps[None]:
+        """Stores the position with these changes, behind the record of a failed entry. A failure changes nothing."""
+        self._serial += 1
+        own = {"owner": self._self, "leaseMs": round(self._lease * 1000), "serial": self._serial}
+        members = {**self._position, **own, **changes}
+        position = {name: value for name, value in members.items() if value or name in ("next", "generation")}
+        values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
+        sent = time.monotonic()
+        expect = {self._own: self._expected}
+        stored = yield from self._calls.append(values, sent + seconds, expect=expect, log_id=self._log_id)
+        self._expected, self._sent = stored.offset + stored.count, sent
+        self._stored, self._position, self._has_progress = position, dict(position), False
+
+    def _release(self) -> Steps[None]:
+        yield from self._store(dict.fromkeys((*_OF_OWNER, "attempts")), seconds=RELEASE_SECONDS)
+
+    def _watch(self, wait_ms: int) -> Steps[None]:
+        """Waits, and ends the turn if another writer stores a position."""
+        try:
+            if not (yield from self._page(self._own, {"from": self._expected, "limit": 1, "waitMs": wait_ms})).entries:
+                return
+        except TrimmedError:
+            pass
+        raise ConflictError("The position has changed")
+
+    def _renew(self) -> Steps[None]:
+        """Runs beside the handler."""
+        if self._interruption is None:
+            try:
+                yield from self._store()
+            except LogError as error:
+                self._interruption = error
+
+    # --- ownership
+
+    def _stand_by(self, last: Page) -> Steps[None]:
+        """Returns once this instance may take over. Only time in which the owner has work, and the log answers, counts."""
+        if self._stored.get("owner") != self._self:
+            self._suspects = 0
+        if self._stored.get("owner") in (None, "", self._self) or not last.entries:
+            return
+        lease_ms, stored_ms = self._stored.get("leaseMs", 0), last.entries[0].timestamp
+        is_stale = self._serial == 0 and time.time() * 1000 >= stored_ms + 2 * lease_ms
+        refresh = time.monotonic() + REFRESH_SECONDS
+        offset, unread_ms = self._position["next"], None
+        while unread_ms is None:
+            yield from self._watch(HEAD_START_MS)
+            try:
+                page = yield from self._page(self._streams, {"from": offset, "limit": 100})
+                unread_ms = next((entry.timestamp for entry in page.entries if self._reads(entry.stream)), None)
+                offset = page.next
+            except TrimmedError:
+                unread_ms = stored_ms
+            if unread_ms is None and (self._stored.get("retryUntil") or time.monotonic() >= refresh):
+                unread_ms = stored_ms
+        was_idle = unread_ms >= stored_ms + lease_ms
+        part_ms = min(POLL_MS, lease_ms // 6 + 1)
+        for _ in range(0, HEAD_START_MS if was_idle or is_stale else lease_ms, part_ms):
+            yield from self._watch(part_ms)
+        if self._attempts is not None and not was_idle and not self._stored.get("waiting"):
+            self._suspects = MAX_SUSPECTS
+
+    def _take_over(self) -> Steps[None]:
+        is_new = self._stored.get("owner") != self._self
+        yield from self._store({"takeOvers": None})
+        if is_new:
+            self._suspect_end = self._expected
+            LOGGER.info("Consumer %s is active as %s, from offset %s", self._name, self._self, self._position["next"])
+
+    def _reads(self, stream: str) -> bool:
+        """A consumer reads the streams of consumers only if it asks for them, and never its own."""
+        kinds = [kind for kind in ("consumer:", "failed:") if stream.startswith(kind)]
+        return stream not in (self._own, self._failed) and all(self._streams.startswith(kind) for kind in kinds)
+
+    # --- entries
+
+    def _work(self) -> Steps[None]:
+        """Handles one page."""
+        offset = self._position["next"]
+        try:
+            page = yield from self._page(self._streams, {"from": offset, "waitMs": 250 if self._has_progress else POLL_MS})
+        except TrimmedError as trimmed:
+            return (yield from self._pass_trim("next", trimmed.start))
+        if offset == 0 and page.body["start"] > 0:  # from 0, a node is silent about a stream that it has forgotten
+            return (yield from self._pass_trim("next", page.body["start"]))
+        for entry in page.entries:
+            if self._reads(entry.stream):
+                self._position["next"] = entry.offset
+                yield from self._handle(entry, entry.offset, self._position.get("generation", 0), {"next": entry.offset + 1})
+        self._position["next"] = page.next
+        if time.monotonic() >= self._sent + (PROGRESS_SECONDS if self._has_progress else REFRESH_SECONDS):
+            yield from self._store({"attempts": 0})
+        elif not page.entries:
+            yield from self._watch(0)
+
+    def _pass_trim(self, member: str, start: int) -> Steps[None]:
+        LOGGER.warning("Consumer %s may have lost entries below offset %s: the log was trimmed", self._name, start)
+        until = start if member == "next" else self._position["retryUntil"]
+        yield from self._store({member: min(start, until), "lostBelow": start, "attempts": 0})
+
+    def _retry(self) -> Steps[None]:
+        """Handles one page of the failed entries that an operator has asked for."""
+        offset, until = self._position.get("retried", 0), self._position["retryUntil"]
+        if offset >= until:
+            return (yield from self._store({"retryUntil": 0, "attempts": 0}))
+        try:
+            page = yield from self._page(self._failed, {"from": offset})
+        except TrimmedError as trimmed:
+            return (yield from self._pass_trim("retried", trimmed.start))
+        for record in page.entries:
+            if record.offset < until:
+                self._position["retried"] = record.offset
+                passed = {"retried": record.offset + 1, "failed": max(0, self._position.get("failed", 0) - 1)}
+                entry = yield from self._original(record)
+                if entry is None:
+                    self._position.update(passed)
+                else:
+                    yield from self._handle(entry, record.offset, -record.offset, passed)
+        self._position["retried"] = min(until, page.next)
+
+    def _original(self, record: Entry) -> Steps[Entry | None]:
+        """The entry that a record names; its copy after a trim; None if it is erased or lost."""
+        named = record.data
+        if not isinstance(named, dict) or type(named.get("offset")) is not int or not isinstance(named.get("stream"), str):
+            return None
+        try:
+            return (yield from self._reread(named["stream"], named["offset"]))
+        except TrimmedError:
+            if isinstance(named.get("message"), str):
+                return Entry(record.log_id, named["offset"], record.timestamp, named["stream"], "", False, named["message"])
+            self._position["lostBelow"] = max(self._position.get("lostBelow", 0), record.offset + 1)
+            return None
+
+    def _reread(self, stream: str, offset: int) -> Steps[Entry | None]:
+        page = yield from self._page(stream, {"from": offset, "limit": 1})
+        if page.body["start"] > offset:
+            raise TrimmedError("The entry is trimmed", page.body["start"])
+        return next((entry for entry in page.entries if entry.offset == offset), None)
+
+    def _handle(self, entry: Entry, place: int, generation: int, passed: dict[str, Any]) -> Steps[None]:
+        """Repeats an entry until it is handled, set aside or erased. `passed` are the position's members behind it."""
+        is_suspect = self._suspects > 0 and place < self._suspect_end
+        failures, outages, why = 0, 0, FATAL
+        if is_suspect and self._suspects == MAX_SUSPECTS:
+            failures = self._stored.get("attempts", 0) or min(1, (self._attempts or 1) - 1)
+        self._suspects = self._suspects - 1 if is_suspect else 0
+
+        while self._attempts is None or failures < self._attempts:
+            if self._is_stopped():
+                raise Stopped
+            # The next owner counts these attempts if the entry ends this process.
+            self._position["attempts"] = max(2, failures + 1) if is_suspect else 0
+            due = self._sent + min(self._lease / 3, PROGRESS_SECONDS if self._has_progress else self._lease)
+            if is_suspect or self._stored.get("attempts") or time.monotonic() >= due:
+                yield from self._store()
+            error = yield from self._deliver(entry, generation, failures + 1)
+            if error is None:
+                break
+            if self._is_stopped():
+                raise Stopped
+            if outage := _outage(error):
+                self._warnings.failing(f"its handler is unavailable: {outage}")
+                outages += 1
+                pause = min(5, 0.25 * 2 ** min(outages - 1, 10))
+            else:
+                failures, why = failures + 1, f"{type(error).__name__}: {error}"
+                LOGGER.warning("Consumer %s: attempt %s at offset %s failed", self._name, failures, entry.offset, exc_info=error)
+                pause = 0 if failures == self._attempts else min(60, 2 ** min(failures - 1, 10))
+            yield from self._wait(pause, outage)
+            with suppress(TrimmedError):
+                if (yield from self._reread(entry.stream, entry.offset)) is None:
+                    break
+        else:
+            return (yield from self._set_aside(entry, failures, why, passed))
+
+        self._position.update(passed, attempts=0)
+        self._position.pop("waiting", None)
+        self._has_progress = True
+        self._raise_interruption()
+
+    def _deliver(self, entry: Entry, generation: int, attempt: int) -> Steps[Exception | None]:
+        delivery = Delivery(
+            entry.log_id, entry.offset, entry.timestamp, entry.stream, entry.by, False, entry.message, generation, attempt
+        )
+        try:
+            result = yield Call(self._handler, delivery, self._renew, self._lease / 3)
+            if inspect.isgenerator(result) or inspect.isasyncgen(result):
+                raise WrongFunctionError("A handler must not be a generator")
+        except WrongFunctionError:
+            raise
+        except Exception as error:
+            self._raise_interruption()
+            return error
+        return None
+
+    def _raise_interruption(self) -> None:
+        interruption, self._interruption = self._interruption, None
+        if interruption is not None:
+            raise interruption
+
+    def _wait(self, seconds: float, outage: str) -> Steps[None]:
+        """Keeps the lease, and tells operators of an outage."""
+        end = time.monotonic() + seconds
+        while time.monotonic() < end:
+            if self._stored.get("waiting", "") != outage or time.monotonic() >= self._sent + self._lease / 3:
+                yield from self._store({"waiting": outage})
+            yield from self._watch(max(1, round(1000 * min(POLL_MS / 1000, self._lease / 3, end - time.monotonic()))))
+
+    def _set_aside(self, entry: Entry, attempts: int, why: str, passed: dict[str, Any]) -> Steps[None]:
+        # The stream and the offset come first, because the log finds the record by them when the entry is erased.
+        record: dict[str, object] = {"stream": entry.stream, "offset": entry.offset}
+        record |= {"attempts": attempts, "error": _printable(why, 1_000)}
+        changes = {**passed, "failed": {**self._position, **passed}.get("failed", 0) + 1, "attempts": 0, "waiting": ""}
+        LOGGER.warning("Consumer %s sets the entry at offset %s aside in %s", self._name, entry.offset, self._failed)
+        if len(entry.message) <= MAX_COPIED_CHARACTERS:
+            try:
+                return (yield from self._store(changes, text_of(record | {"message": entry.message})))
+            except RefusedError as refusal:
+                if refusal.status not in (400, 413):  # the log has a lower limit for messages
+                    raise
+        yield from self._store(changes, text_of(record))
+
+
+def _outage(error: BaseException) -> str:
+    """The reason of a HandlerUnavailableError, also if that is the cause of the error; otherwise nothing."""
+    cause: BaseException | None = error
+    for _ in range(20):
+        if isinstance(cause, HandlerUnavailableError):
+            return _printable(str(cause), 300) or "it is unavailable"
+        cause = cause and cause.__cause__
+    return ""
+
+
+def _printable(text: str, length: int) -> str:
+    return "".join(character if character.isprintable() else " " for character in text[:length]).strip()

@@ -1,0 +1,41 @@
+"""What both clients make of their arguments."""
+
+import os
+import ssl
+from collections.abc import Callable
+from typing import Any, Generic
+
+import httpx
+
+from ._steps import T
+
+
+def from_env(urls: str = "") -> dict[str, Any]:
+    """The variables of the program `replicated-log`. An empty one counts as absent."""
+    names = {"urls": "URL", "ca_file": "CACERT", "token_file": "TOKEN_FILE", "token": "TOKEN"}
+    found = {argument: os.environ.get(f"REPLICATEDLOG_{name}") for argument, name in names.items()}
+    given = {"urls": urls} if urls else {}
+    return {"urls": "http://localhost:8080"} | {argument: value for argument, value in found.items() if value} | given
+
+
+def transport(ca_file: str | os.PathLike[str] | None) -> dict[str, Any]:
+    try:
+        context = ssl.create_default_context(cafile=ca_file)
+    except OSError as error:
+        raise ValueError(f"{ca_file} is no readable PEM file with certificates: {error}") from None
+    # Each follower holds a connection, so their number has no limit. A node closes an idle one after 75 s.
+    return {"verify": context, "limits": httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=60)}
+
+
+class PerProcess(Generic[T]):
+    """Makes new connections after a fork. On shared ones, a process would read the answers to another one's requests."""
+
+    def __init__(self, make: Callable[..., T], ca_file: str | os.PathLike[str] | None) -> None:
+        options = transport(ca_file)
+        self._make: Callable[[], tuple[int, T]] = lambda: (os.getpid(), make(**options))
+        self._made = self._make()
+
+    def get(self) -> T:
+        if self._made[0] != os.getpid():
+            self._made = self._make()
+        return self._made[1]

@@ -1,0 +1,51 @@
+"""The rules are generators that yield these steps. `Log` and `AsyncLog` carry each step out, and send its result back."""
+
+from collections.abc import Callable, Generator
+from dataclasses import dataclass
+from typing import Any, TypeAlias, TypeVar
+
+import httpx
+
+from ._types import Entry
+
+
+@dataclass(slots=True)
+class Send:
+    """Results in an `httpx.Response`, or raises."""
+
+    request: httpx.Request
+
+
+@dataclass(slots=True)
+class Pause:
+    seconds: float
+
+
+@dataclass(slots=True)
+class Emit:
+    """Gives entries to the caller's loop."""
+
+    entries: list[Entry]
+
+
+@dataclass(slots=True)
+class Call:
+    """Calls a function of the application, and results in its value. While that runs, `meanwhile` runs every `seconds`."""
+
+    function: Callable[[Any], Any]
+    argument: Any
+    meanwhile: "Callable[[], Steps[None]] | None" = None
+    seconds: float = 0
+
+
+class Stopped(Exception):
+    """The caller has asked for the end of the call."""
+
+
+T = TypeVar("T")
+Step: TypeAlias = Send | Pause | Emit | Call
+Steps: TypeAlias = Generator[Step, Any, T]
+
+
+class WrongFunctionError(TypeError):
+    """A call of the caller's function has not run its body. No further attempt would."""

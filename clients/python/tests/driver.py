@@ -1,0 +1,80 @@
+"""Makes the calls of ../../scenarios.txt: a line with a URL and a call comes in, and a line with its result goes out.
+
+With the argument "async", every call goes through AsyncLog.
+"""
+
+import asyncio
+import inspect
+import sys
+import threading
+
+import replicated_log as client
+
+IS_ASYNC = sys.argv[1:] == ["async"]
+
+
+async def done(result):
+    return await result if inspect.isawaitable(result) else result
+
+
+async def messages(entries, most=None):
+    found = []
+    while len(found) != most and (entry := await anext(entries, None) if IS_ASYNC else next(entries, None)):
+        found.append("(erased)" if entry.erased else entry.message)
+    return " ".join(found)
+
+
+async def consume(log, streams, count, attempts):
+    seen, stop = [], asyncio.Event() if IS_ASYNC else threading.Event()
+
+    def handle(entry):
+        generation = "@retry" if entry.generation < 0 else f"@{entry.generation}" if entry.generation else ""
+        seen.append(entry.message + generation + (f"/{entry.attempt}" if entry.attempt > 1 else ""))
+        if len(seen) == count:
+            stop.set()
+        if entry.message == "bad":
+            raise ValueError("no such product")
+        if entry.message == "away" and len(seen) < 3:
+            raise client.HandlerUnavailableError("no database")
+
+    async def handle_async(entry):
+        handle(entry)
+
+    await done(log.consume("c", streams, handle_async if IS_ASYNC else handle, attempts=attempts, stop=stop))
+    return " ".join(seen)
+
+
+async def call(log, name, stream, words, options):
+    if name == "append":
+        await done(log.append(stream, words[0], key=options.get("key"), expect={stream: None} if "expect" in options else None))
+    elif name == "append-all":
+        await done(log.append_all({stream: [words[0]], words[1]: [words[2]]}))
+    elif name == "decide":
+        await done(log.decide(stream, lambda entries: [f"saw-{len(entries)}"]))
+    elif name == "read":
+        return await messages(log.read(stream, log_id=options.get("log", "")))
+    elif name == "newest":
+        return await messages(log.read_newest(stream, int(words[0])))
+    elif name == "follow":
+        return await messages(log.follow(stream), int(words[0]))
+    else:
+        return await consume(log, stream, int(words[0]), int(options.get("attempts", 0)) or None)
+    return "ok"
+
+
+async def run(url, name, stream, *words):
+    log = (client.AsyncLog if IS_ASYNC else client.Log)(url, timeout=8)
+    try:
+        return await call(log, name, stream, words, dict(word.split("=") for word in words if "=" in word))
+    except client.RefusedError as error:
+        return f"refused {error.type}"
+    except client.OutcomeUnknownError:
+        return "unknown"
+    except client.UnavailableError:
+        return "unavailable"
+    finally:
+        await done(log.close())
+
+
+for line in sys.stdin:
+    print(asyncio.run(run(*line.split())), flush=True)

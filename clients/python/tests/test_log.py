@@ -1,0 +1,237 @@
+"""What only this client does. ../../scenarios.txt has what all clients do."""
+
+import asyncio
+import http.server
+import os
+import socket
+import threading
+import time
+from datetime import datetime, timedelta, timezone
+
+import pytest
+
+from replicated_log import AsyncLog, ConflictError, Log, RefusedError, UnavailableError
+from replicated_log.testing import TestLog
+
+
+@pytest.fixture
+def stranger():
+    """A web server that is no node. It notes each token, and answers with `status`."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            server.tokens.append(self.headers["Authorization"])
+            body = b'{"role":"PRIMARY"}' if self.command == "GET" and server.status == 200 else b""
+            self.send_response(404 if self.command == "POST" else server.status)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        do_POST = do_GET
+
+    with http.server.HTTPServer(("127.0.0.1", 0), Handler) as server:
+        server.tokens, server.status, server.url = [], 401, f"http://127.0.0.1:{server.server_port}"
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}).start()
+        yield server
+        server.shutdown()
+
+
+def test_values_come_back(log):
+    values = [{"a": [1, None]}, "text", "", "NaN", 17, None]
+    log.append_all({"a": values})
+
+    assert [entry.data for entry in log.read("a")] == values
+
+
+@pytest.mark.parametrize(
+    "call, cause",
+    [
+        (lambda log: log.append("a/b", 1), "Invalid name"),
+        (lambda log: log.append("a", float("nan")), "not JSON compliant"),
+        (lambda log: log.append("a", b"bytes"), "not JSON serializable"),
+        (lambda log: log.append_all({"a": "text"}), "list of values"),
+        (lambda log: log.decide("a", lambda entries: {"type": "one"}), "list of values"),
+        (lambda log: list(log.read("a*b")), "last character"),
+        (lambda log: list(log.read("a", since=datetime.now())), "needs its zone"),
+    ],
+)
+def test_a_mistake_stores_nothing(log, call, cause):
+    with pytest.raises((ValueError, TypeError), match=cause):
+        call(log)
+
+    assert list(log.read()) == []
+
+
+def test_reads_by_time(log):
+    log.append("a", "old")
+    time.sleep(0.005)
+    log.append("a", "new")
+    moment = next(log.read_newest("a")).time.astimezone(timezone(timedelta(hours=5, minutes=30)))
+
+    assert [entry.data for entry in log.read("a", since=moment)] == ["new"]
+    assert [entry.data for entry in log.read("a", until=moment)] == ["old"]
+    assert [entry.data for entry in log.read_newest("a", until=moment)] == ["old"]
+
+
+def test_threads_decide_one_after_another(log):
+    threads = [threading.Thread(target=log.decide, args=("a", lambda entries: [len(entries)])) for _ in range(8)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join()
+
+    assert [entry.data for entry in log.read("a")] == list(range(8))
+    with pytest.raises(ConflictError):
+        log.append("a", 8, expect={"a": 7})
+
+
+def test_a_slow_handler_keeps_its_lease(log):
+    log.append("a", "slow")
+    stop, seen = threading.Event(), []
+
+    def handle(entry):
+        seen.append(entry.data)
+        time.sleep(3)
+        stop.set()
+
+    instances = [threading.Thread(target=log.consume, args=("c", "a", handle), kwargs={"lease": 1, "stop": stop}) for _ in "12"]
+    for instance in instances:
+        instance.start()
+    for instance in instances:
+        instance.join()
+
+    assert seen == ["slow"]
+
+
+def test_a_cancelled_consumer_releases_its_name_and_keeps_its_entry(log):
+    log.append_all({"a": ["done", "hangs"]})
+
+    async def main():
+        began = asyncio.Event()
+
+        async def handle(entry):
+            if entry.data == "hangs":
+                began.set()
+                await asyncio.Event().wait()
+
+        async with AsyncLog.from_env() as client:
+            task = asyncio.create_task(client.consume("c", "a", handle, attempts=1))
+            await began.wait()
+            task.cancel()
+            with pytest.raises(asyncio.CancelledError):
+                await task
+
+    asyncio.run(main())
+
+    assert next(log.read_newest("consumer:c")).data == {"streams": "a", "next": 1, "generation": 0}
+
+
+def test_an_async_handler_is_not_taken_for_done(log):
+    async def handle(entry):
+        pass
+
+    with pytest.raises(TypeError, match="needs AsyncLog"):
+        log.consume("c", "a", handle)
+
+
+def test_an_entry_that_ends_each_owner_is_set_aside(log):
+    log.append_all({"a": ["fatal", "good"]})
+    log.append("consumer:c", {"streams": "a", "next": 0, "owner": "dead", "leaseMs": 1000, "serial": 2, "attempts": 2})
+    stop, seen = threading.Event(), []
+
+    log.consume("c", "a", lambda entry: (seen.append(entry.data), stop.set()), attempts=2, stop=stop)
+
+    assert seen == ["good"]
+    assert [record.data["message"] for record in log.read("failed:c")] == ["fatal"]
+
+
+def test_a_wrong_path_is_not_repeated(log_node):
+    with Log(log_node.url + "/wrong/", timeout=600) as log, pytest.raises((UnavailableError, RefusedError), match="404"):
+        log.append("a", 1)
+
+
+def test_a_closed_port_is_named():
+    with socket.socket() as unused:
+        unused.bind(("127.0.0.1", 0))
+        with Log(f"http://127.0.0.1:{unused.getsockname()[1]}", timeout=0.3) as log:
+            with pytest.raises(UnavailableError, match="connection refused"):
+                log.append("a", 1)
+
+
+def test_the_token_file_is_read_again_and_never_shown(stranger, tmp_path):
+    file = tmp_path / "token"
+    file.write_text("\ufeffold-secret\r\n")
+    with Log(stranger.url, token_file=file) as log:
+        for text in ("old-secret", "new-secret"):
+            with pytest.raises(RefusedError, match="^401") as refusal:
+                log.append("a", 1)
+            assert stranger.tokens.pop() == f"Bearer {text}"
+            assert "secret" not in str(refusal.value)
+            file.write_text("new-secret\n", "utf-16")
+
+
+def test_the_fixture_empties_no_log_without_the_testing_api(stranger, monkeypatch):
+    stranger.status = 200
+    monkeypatch.setenv("REPLICATEDLOG_TEST_URL", stranger.url)
+
+    with pytest.raises(RefusedError, match="was not emptied"):
+        TestLog().empty()
+
+
+def test_shares_no_connection_with_a_forked_child(log):
+    log.append("a", "parent")
+    inherited = log._http.get()
+    child = os.fork()
+    if child == 0:
+        os._exit(0 if log.append("a", "child") and log._http.get() is not inherited else 1)
+
+    assert os.waitpid(child, 0)[1] == 0
+    assert [entry.data for entry in log.read("a")] == ["parent", "child"]
+
+
+def test_stops_following_inside_a_page(log):
+    log.append_all({"a": ["[" * 5000, 2, 3]})
+    stop = threading.Event()
+
+    assert [stop.set() or entry.data for entry in log.follow("a", stop=stop)] == ["[" * 5000]
+
+
+@pytest.mark.parametrize("handler", [lambda entry: (yield), lambda entry: asyncio.sleep(0)])
+def test_passes_no_entry_whose_handler_has_not_run(log, handler):
+    log.append("a", 1)
+
+    with pytest.raises(TypeError):
+        log.consume("c", "a", handler, attempts=1)
+
+    assert next(log.read_newest("consumer:c")).data["next"] == 0
+
+
+def test_takes_a_cancellation_inside_the_handler_for_its_failure(log):
+    log.append_all({"a": ["cancels", "stops"]})
+
+    async def main():
+        stop = asyncio.Event()
+
+        async def handler(entry):
+            if entry.data == "cancels":
+                raise asyncio.CancelledError
+            stop.set()
+
+        async with AsyncLog.from_env() as client:
+            await client.consume("c", "a", handler, attempts=1, stop=stop)
+
+    asyncio.run(main())
+    assert [record.data["offset"] for record in log.read("failed:c")] == [0]
+
+
+def test_a_follower_can_be_cancelled_at_any_moment_of_its_start(log):
+    async def cancel_after(turns):
+        async with AsyncLog.from_env() as client:
+            task = asyncio.ensure_future(anext(client.follow("a")))
+            for _ in range(turns):
+                await asyncio.sleep(0)
+            task.cancel()
+            await asyncio.wait([task], timeout=1)
+            return task.cancelled()
+
+    assert all(asyncio.run(cancel_after(turns)) for turns in range(1, 20))

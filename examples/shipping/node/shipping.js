@@ -1,0 +1,19 @@
+// Ships each paid order once, however many services try: node shipping.js NAME
+
+import { pathToFileURL } from 'node:url';
+import { Log } from 'replicated-log';
+
+/** @type {(log: Log, order: string, name: string) => Promise<unknown>} */
+export const ship = (log, order, name) =>
+  log.decide(order, (/** @type {import('replicated-log').Entry<{ type: string }>[]} */ entries) => {
+    const types = entries.map((entry) => entry.data.type);
+    return types.includes('paid') && !types.includes('shipped') ? [{ type: 'shipped', by: name }] : [];
+  });
+
+if (import.meta.url === pathToFileURL(process.argv[1]).href) {
+  const name = process.argv[2];
+  const stop = new AbortController();
+  process.once('SIGTERM', () => stop.abort());
+  const log = Log.fromEnv();
+  await log.consume(name, 'order-*', (entry) => ship(log, entry.stream, name), { signal: stop.signal });
+}

@@ -1,0 +1,120 @@
+package io.replicatedlog.reading;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.log.TrimmedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * One page of a read that goes backwards. A source {@linkplain EntrySource#fill fills} it. Not thread-safe.
+ */
+public final class NewestFirst {
+
+    /** A page ends after this many bytes of records were examined, also if it is empty. */
+    private static final long MAX_EXAMINED_BYTES = 32L << 20;
+
+    private final long lowest;
+    private final long most;
+    private final List<Entry> entries = new ArrayList<>();
+
+    /** All entries from this offset on are examined. */
+    private long before;
+
+    private long bytes;
+    private boolean lacksErased;
+    private boolean isTrimmed;
+
+    /** The page has at most {@code most} entries of {@code [lowest, before)}. */
+    NewestFirst(long lowest, long before, long most) {
+        this.lowest = lowest;
+        this.before = before;
+        this.most = most;
+    }
+
+    public long lowest() {
+        return lowest;
+    }
+
+    public long before() {
+        return before;
+    }
+
+    public List<Entry> entries() {
+        return entries;
+    }
+
+    /** Returns whether older entries may follow. */
+    public boolean hasMore() {
+        return before > lowest;
+    }
+
+    /** The number of entries that the page still takes. */
+    public int room() {
+        return hasMore() && bytes < ReadRequest.PAGE_BYTES ? (int) (most - entries.size()) : 0;
+    }
+
+    public boolean lacksErased() {
+        return lacksErased;
+    }
+
+    /** Returns whether older entries of the source were trimmed, or may have been. */
+    public boolean isTrimmed() {
+        return isTrimmed;
+    }
+
+    /** Takes the next older entry of the source. */
+    public void add(Records records, long offset, boolean showsErased) {
+        before = offset;
+        if (records.kindAt(offset) == Entry.Kind.ERASED && !showsErased) {
+            lacksErased = true;
+        } else {
+            entries.add(records.entryAt(offset));
+            bytes += records.messageSizeAt(offset);
+        }
+    }
+
+    /** Notes that the source has no older entry. */
+    public void end(boolean wasTrimmed) {
+        before = Math.min(before, lowest);
+        isTrimmed = wasTrimmed;
+    }
+
+    /**
+     * Fills the page from the log itself.
+     *
+     * @param isOurs tests the name of a stream, or {@code null}
+     */
+    public void scan(ShownRecords shown, ReadLevel level, Predicate<String> isOurs, boolean showsErased) {
+        long examined = 0;
+        for (int count = Math.min(room(), LogPages.PAGE_ENTRIES); room() > 0 && examined < MAX_EXAMINED_BYTES; ) {
+            long start = shown.log().start();
+            if (before <= start) {
+                end(true);
+                return;
+            }
+            Records records;
+            try {
+                records = shown.page(Math.max(Math.max(lowest, start), before - count), before, level);
+            } catch (TrimmedException e) {
+                continue;
+            }
+            if (records.isEmpty()) {
+                throw new EntriesReplacedException(before);
+            }
+            if (records.end() < before) { // the records are large
+                count = Math.max(1, Math.min(count / 2, records.count()));
+                continue;
+            }
+            while (before > records.first() && room() > 0) {
+                before--;
+                if (isOurs.test(records.streamAt(before))) {
+                    add(records, before, showsErased);
+                }
+            }
+            examined += records.sizeInBytes();
+            count = Math.min(2 * count, LogPages.PAGE_ENTRIES);
+        }
+    }
+}

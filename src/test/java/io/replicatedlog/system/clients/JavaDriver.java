@@ -1,0 +1,157 @@
+package io.replicatedlog.system.clients;
+
+import io.replicatedlog.client.AppendOptions;
+import io.replicatedlog.client.AtomicAppend;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Feed;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogReplacedException;
+import io.replicatedlog.client.LogStream;
+import io.replicatedlog.client.NewestPage;
+import io.replicatedlog.client.OutcomeUnknownException;
+import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.HandlerUnavailableException;
+import io.replicatedlog.client.consumer.LogConsumer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Makes the calls of {@code clients/scenarios.txt} with the Java client. */
+record JavaDriver(LogClient log, String stream, List<String> words, Map<String, String> options) {
+
+    private static final String OK = "ok";
+    private static final int PAGE = 1_000;
+
+    static String call(String line) {
+        List<String> words = List.of(line.split(" "));
+        Map<String, String> options = new HashMap<>();
+        words.stream()
+                .map(word -> word.split("="))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> options.put(parts[0], parts[1]));
+        try (LogClient log =
+                LogClient.builder(words.get(0)).timeout(Duration.ofSeconds(8)).build()) {
+            return new JavaDriver(log, words.get(2), words.subList(3, words.size()), options).run(words.get(1));
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof RefusedException refused) {
+                return "refused " + refused.type();
+            }
+            return e.getCause() instanceof LogReplacedException
+                    ? "refused log-replaced"
+                    : e.getCause() instanceof OutcomeUnknownException
+                            ? "unknown"
+                            : e.getCause().toString();
+        }
+    }
+
+    private String run(String name) {
+        return switch (name) {
+            case "append" -> append();
+            case "append-all" -> {
+                join(log.appendAll(new AtomicAppend().add(stream, words.get(0)).add(words.get(1), words.get(2))));
+                yield OK;
+            }
+            case "decide" -> decide(log.stream(stream));
+            case "read" -> read(log.feed(stream).withErased());
+            case "newest" -> newest(log.feed(stream), Integer.parseInt(words.get(0)));
+            case "follow" -> follow(Integer.parseInt(words.get(0)));
+            default -> consume(Integer.parseInt(words.get(0)));
+        };
+    }
+
+    private String append() {
+        AppendOptions keyed =
+                options.containsKey("key") ? new AppendOptions().key(options.get("key")) : new AppendOptions();
+        join(log.stream(stream).append(words.get(0), options.containsKey("expect") ? keyed.expectedEmpty() : keyed));
+        return OK;
+    }
+
+    /** The loop of {@code docs/java-client.md}. */
+    private static String decide(LogStream of) {
+        while (true) {
+            FeedPage all = join(of.readAll());
+            if (all.trimmed() || all.erased()) {
+                return all.trimmed() ? "refused trimmed" : "refused erased";
+            }
+            try {
+                join(of.append("saw-" + all.entries().size(), new AppendOptions().expectedEnd(all.next())));
+                return OK;
+            } catch (CompletionException e) {
+                if (!(e.getCause() instanceof RefusedException refused && "end-moved".equals(refused.type()))) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private String read(Feed feed) {
+        List<String> found = new ArrayList<>();
+        FeedPage page = null;
+        while (page == null || page.hasMore()) {
+            Bookmark from = page == null ? new Bookmark(options.getOrDefault("log", ""), 0) : page.next();
+            page = join(feed.read(from, PAGE, Level.LINEARIZABLE));
+            page.entries().forEach(entry -> found.add(entry.erased() ? "(erased)" : entry.message()));
+        }
+        return String.join(" ", found);
+    }
+
+    private static String newest(Feed feed, int count) {
+        List<String> found = new ArrayList<>();
+        NewestPage page = null;
+        while (page == null || page.hasMore() && found.size() < count) {
+            int limit = Math.min(PAGE, count - found.size());
+            page = join(
+                    page == null
+                            ? feed.readNewest(limit, Level.LINEARIZABLE)
+                            : feed.readBefore(page.next(), limit, Level.LINEARIZABLE));
+            page.entries().forEach(entry -> found.add(entry.message()));
+        }
+        return page.trimmed() ? "refused trimmed" : String.join(" ", found);
+    }
+
+    private String follow(int count) {
+        List<String> found = new ArrayList<>();
+        CompletableFuture<String> result = new CompletableFuture<>();
+        log.feed(stream).follow(Bookmark.START, event -> {
+            if (event instanceof FeedEvent.Entry entry && found.add(entry.message()) && found.size() == count) {
+                result.complete(String.join(" ", found));
+            }
+        });
+        return result.join();
+    }
+
+    private String consume(int count) {
+        List<String> seen = new ArrayList<>();
+        CompletableFuture<LogConsumer> consumer = new CompletableFuture<>();
+        int attempts = Integer.parseInt(options.getOrDefault("attempts", Integer.toString(Integer.MAX_VALUE)));
+        consumer.complete(log.consume("c", stream, new ConsumerOptions().attempts(attempts), entry -> {
+            String generation =
+                    entry.generation() < 0 ? "@retry" : entry.generation() > 0 ? "@" + entry.generation() : "";
+            seen.add(entry.message() + generation + (entry.attempt() > 1 ? "/" + entry.attempt() : ""));
+            if (seen.size() == count) {
+                consumer.join().stop();
+            }
+            if ("bad".equals(entry.message())) {
+                throw new IllegalArgumentException("no such product");
+            }
+            if ("away".equals(entry.message()) && seen.size() < 3) {
+                throw new HandlerUnavailableException("no database");
+            }
+        }));
+        join(consumer.join().ended());
+        return String.join(" ", seen);
+    }
+
+    static <T> T join(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().join();
+    }
+}
