@@ -13,13 +13,13 @@ services:
   prometheus:
     image: ${PROMETHEUS_IMAGE:-docker.io/prom/prometheus:v3.5.0}
     volumes:
-      - ./monitoring/prometheus.yaml:/etc/prometheus/prometheus.yml:ro
-      - ./monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro
+      - ./monitoring/prometheus.yaml:/etc/prometheus/prometheus.yml:ro,z
+      - ./monitoring/alerts.yaml:/etc/prometheus/alerts.yaml:ro,z
     ports: ["${BIND:-127.0.0.1}:${PROMETHEUS_PORT:-9090}:9090"]
 
   grafana:
     image: ${GRAFANA_IMAGE:-docker.io/grafana/grafana:latest}
-    volumes: ["./monitoring/grafana:/etc/grafana/provisioning:ro"]
+    volumes: ["./monitoring/grafana:/etc/grafana/provisioning:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${GRAFANA_PORT:-3000}:3000"]
     environment:
       GF_AUTH_ANONYMOUS_ENABLED: "true"

@@ -6,6 +6,7 @@ x-node: &node
   command: [replicated-log, --config, /run/node]
   mem_limit: 1g
   cpus: ${CPUS:-2}
+  pids_limit: 8192
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp, /logs, /opt/ol/wlp/output]
@@ -29,15 +30,15 @@ volumes:
 services:
   node1:
     <<: *node
-    volumes: ["node1:/data", "${INIT_DIRECTORY:-./prod}/node1:/run/node:ro"]
+    volumes: ["node1:/data", "${INIT_DIRECTORY:-./prod}/node1:/run/node:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE1_TLS_PORT:-8443}:8443"]
 
   node2:
     <<: *node
-    volumes: ["node2:/data", "${INIT_DIRECTORY:-./prod}/node2:/run/node:ro"]
+    volumes: ["node2:/data", "${INIT_DIRECTORY:-./prod}/node2:/run/node:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE2_TLS_PORT:-8444}:8443"]
 
   node3:
     <<: *node
-    volumes: ["node3:/data", "${INIT_DIRECTORY:-./prod}/node3:/run/node:ro"]
+    volumes: ["node3:/data", "${INIT_DIRECTORY:-./prod}/node3:/run/node:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE3_TLS_PORT:-8445}:8443"]

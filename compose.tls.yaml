@@ -11,7 +11,7 @@ x-tls: &tls
 
 services:
   node1:
-    volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro"]
+    volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE1_TLS_PORT:-8443}:8443"]
     environment:
       <<: *tls
@@ -19,7 +19,7 @@ services:
       REPLICATEDLOG_ADVERTISED_URL: https://node1:8443
 
   node2:
-    volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro"]
+    volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE2_TLS_PORT:-8444}:8443"]
     environment:
       <<: *tls
@@ -27,7 +27,7 @@ services:
       REPLICATEDLOG_ADVERTISED_URL: https://node2:8443
 
   node3:
-    volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro"]
+    volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE3_TLS_PORT:-8445}:8443"]
     environment:
       <<: *tls

@@ -5,6 +5,7 @@ x-node: &node
   image: ${IMAGE:-replicated-log}
   mem_limit: 1g             # twice the heap of jvm.options: classes, code, threads and buffers need the rest
   cpus: ${CPUS:-2}
+  pids_limit: 8192          # slow clients can block 6,000 threads
   restart: unless-stopped
   read_only: true           # what a node writes is in its volume; the rest is gone with the container
   tmpfs: [/tmp, /logs, /opt/ol/wlp/output]

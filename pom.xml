@@ -46,11 +46,12 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <httpcore5.version>5.4.3</httpcore5.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.21.3</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <h2.version>2.5.252</h2.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
+    <!-- The server provides this API at run time, so its version follows liberty.version. -->
     <opentelemetry.version>1.48.0</opentelemetry.version>
 
     <!-- Tests. The profile "exhaustive" runs all of them, and "gate" those of .ci/run. -->
@@ -78,7 +79,8 @@
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian-liberty.version>2.1.3</arquillian-liberty.version>
     <microshed.version>0.9.2</microshed.version>
-    <parsson.version>1.1.7</parsson.version>
+    <jimfs.version>1.3.1</jimfs.version>
+    <parsson.version>1.1.9</parsson.version>
     <yasson.version>3.0.4</yasson.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>

@@ -191,3 +191,29 @@ tests:
       - expr: count by (instance, secondary) (ALERTS{alertname="ReplicatedLogRulesDiffer", alertstate="firing"})
         eval_time: 30m
         exp_samples: [{labels: '{instance="a", secondary="b"}', value: 1}, {labels: '{instance="d"}', value: 1}]
+
+  - name: a token is near its end
+    interval: 1m
+    input_series:
+      - {series: 'replicatedlog_token_remaining_seconds{name="orders", instance="a"}', values: 86400x30}
+      - {series: 'replicatedlog_token_remaining_seconds{name="orders", instance="b"}', values: 86400x30}
+    promql_expr_test:
+      - expr: count by (name) (ALERTS{alertname="ReplicatedLogTokenExpires", alertstate="firing"})
+        eval_time: 30m
+        exp_samples: [{labels: '{name="orders"}', value: 1}]
+
+  - name: the evidence agrees, differs, cannot be verified, or its machine is gone
+    interval: 5m
+    input_series:
+      - {series: 'replicatedlog_evidence_status{instance="agrees"}', values: 0x360}
+      - {series: 'replicatedlog_evidence_timestamp_seconds{instance="agrees"}', values: 0x287 86400x72}
+      - {series: 'replicatedlog_evidence_status{instance="differs"}', values: 1x360}
+      - {series: 'replicatedlog_evidence_status{instance="fails"}', values: 3x360}
+      - {series: 'replicatedlog_evidence_timestamp_seconds{instance="gone"}', values: 0x12}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertname=~"ReplicatedLogEvidence.*", alertstate="firing"})
+        eval_time: 29h
+        exp_samples:
+          - {labels: '{alertname="ReplicatedLogEvidenceDiffers", instance="differs"}', value: 1}
+          - {labels: '{alertname="ReplicatedLogEvidenceNotVerified", instance="fails"}', value: 1}
+          - {labels: '{alertname="ReplicatedLogEvidenceNotVerified", instance="gone"}', value: 1}

@@ -225,3 +225,27 @@ groups:
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left"
           description: "Clients and other nodes refuse an expired certificate. Renew it: docs/security.md#tls"
+
+      - alert: ReplicatedLogTokenExpires
+        expr: min by (namespace, job, name) (replicatedlog_token_remaining_seconds)
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The token of {{ $labels.name }} has {{ $value | humanizeDuration }} left"
+          description: "Give that client a new token. The alert ends a day after the last use of the old one: docs/security.md#make-a-token"
+
+      # The unit replicated-log-verify writes the next two metrics, on the auditor's machine.
+      - alert: ReplicatedLogEvidenceDiffers
+        expr: replicatedlog_evidence_status == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The log differs from the evidence on {{ $labels.instance }}"
+          description: "journalctl -u replicated-log-verify names the entries: docs/audit.md#seal-and-verify"
+
+      - alert: ReplicatedLogEvidenceNotVerified
+        expr: replicatedlog_evidence_status > 1 or time() - max_over_time(replicatedlog_evidence_timestamp_seconds[14d]) > 26 * 3600
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The evidence on {{ $labels.instance }} is not being verified"
+          description: "Check that machine, its timer, and journalctl -u replicated-log-verify: docs/production.md#an-auditor"

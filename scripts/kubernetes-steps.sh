@@ -8,13 +8,14 @@
 set -Eeuo pipefail
 
 export KUBECONFIG=${KUBERNETES_WORK:?only ./lab kubernetes runs this script}/kubeconfig
+scheme=http port=8080 domain= # the last two steps change them
 service=http://replicated-log:8080
 stream=lab
 longest_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
 overlay=kube/overlays/lab
 
 fail() { echo "$step: FAILED: $*" >&3; exit 1; }
-node() { echo "http://replicated-log-$1.replicated-log-nodes:8080"; }
+node() { echo "$scheme://replicated-log-$1.replicated-log-nodes$domain:$port"; }
 get() { curl -fsS --max-time 20 "$@"; }
 now_ms() { echo $((${EPOCHREALTIME/[.,]/} / 1000)); }
 program() { timeout 300 kubectl exec -i replicated-log-0 -- env REPLICATEDLOG_URL=$service replicated-log "$@"; }
@@ -287,13 +288,75 @@ step_restore() {
   back_up # the new log
 }
 
+# begin_with OVERLAY: removes the log of the earlier steps, and starts that overlay with the image of the lab, on nodes that start quickly
+begin_with() {
+  kubectl delete statefulset,service,pvc,cronjob,configmap,poddisruptionbudget -l app.kubernetes.io/name=replicated-log --all-namespaces
+  rm -f acknowledged
+  mkdir -p "kube/overlays/lab-$1"
+  cat >"kube/overlays/lab-$1/kustomization.yaml" <<END
+resources: [../$1]
+images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: first}]
+patches:
+  - target: {kind: StatefulSet}
+    patch: |
+      - {op: replace, path: /spec/minReadySeconds, value: 2}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: JVM_ARGS, value: "-XX:TieredStopAtLevel=1"}}
+      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: REPLICATEDLOG_WARM_UP, value: "off"}}
+END
+  kubectl apply -k "kube/overlays/lab-$1"
+  rolled_out
+  start_clients
+  await has_more_lines reads 10
+}
+
+use_namespace() { kubectl config set-context --current --namespace="$1"; }
+
+step_bulk() {
+  kubectl create namespace replicated-log-bulk
+  use_namespace replicated-log-bulk
+  kubectl create secret generic replicated-log-cluster --from-literal=replicatedlog.cluster-secret="$(openssl rand -hex 24)"
+  domain=.replicated-log-bulk.svc.cluster.local
+  service=http://replicated-log$domain:8080
+  begin_with bulk
+  kubectl logs replicated-log-0 | grep 'Node starts.*7000000000' || fail "the node has no retention"
+}
+
+store_node_directories() { bash -ec "$(sed -n '/^for pod in replicated-log-0/,/^done/p' kube/README.md)"; }
+
+has_status() { [ "$(curl -s --max-time 20 -o /dev/null -w '%{http_code}' "${@:2}")" = "$1" ]; }
+
+serves_certificate() {
+  openssl s_client -connect "replicated-log-$1.replicated-log-nodes:8443" </dev/null 2>/dev/null | openssl x509 | cmp -s - "$2"
+}
+
+step_secure() {
+  local pod certificate=replicated-log-1.replicated-log-nodes/node.pem
+  use_namespace default
+  scheme=https port=8443 domain='' service=https://replicated-log:8443
+  export CURL_HOME=$PWD
+  printf 'cacert = prod/ca.pem\noauth2-bearer = %s\n' "$(<admin.token)" >.curlrc
+  store_node_directories
+  begin_with secure
+  has_status 200 --oauth2-bearer "$(<leaked.token)" "$service/api/v1/messages" || fail "a valid token is refused"
+  has_status 401 --oauth2-bearer wrong "$service/api/v1/messages" || fail "a wrong token is not refused"
+
+  echo leaked | tee -a prod/*/revoked
+  cp "renewed/$certificate" "prod/$certificate"
+  store_node_directories
+  for pod in $(pods); do await has_status 401 --oauth2-bearer "$(<leaked.token)" "$(node "$pod")/api/v1/messages"; done
+  await serves_certificate 1 "prod/$certificate"
+
+  kubectl rollout restart statefulset/replicated-log
+  rolled_out
+}
+
 exec 3>&1 >>steps.log 2>&1
 trap 'touch stop' EXIT
 trap '((BASH_SUBSHELL > 0)) || fail "$BASH_COMMAND: $(tail -n 1 steps.log)"' ERR
 for step in "$@"; do
   echo "== $step"
   began=$SECONDS
-  [ "$step" = start ] || start_clients
+  [[ $step == start || $step == bulk || $step == secure ]] || start_clients # these begin a log
   "step_$step"
   stop_clients
   check_reads

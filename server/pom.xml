@@ -251,7 +251,7 @@
           <failOnMissingWebXml>false</failOnMissingWebXml>
           <!-- A class that was deleted must not live on in the WAR. -->
           <outdatedCheckPath>/</outdatedCheckPath>
-          <!-- RocksDB's jar has 92 MB of native libraries. These are for x86-64 and Arm: Linux, macOS and Windows. -->
+          <!-- RocksDB's jar has 92 MB of native libraries. These are for x86-64 and Arm: Linux and macOS. -->
           <packagingExcludes>WEB-INF/lib/rocksdbjni-*.jar</packagingExcludes>
           <overlays>
             <overlay>
@@ -264,7 +264,6 @@
                 <include>librocksdbjni-linux64*</include>
                 <include>librocksdbjni-linux-aarch64*</include>
                 <include>librocksdbjni-osx-*</include>
-                <include>librocksdbjni-win64*</include>
               </includes>
             </overlay>
           </overlays>

@@ -12,7 +12,7 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-NODES = os.environ.get("REPLICATEDLOG_URL", "http://localhost:8080").split(",")
+NODES = [url.strip().rstrip("/") for url in os.environ.get("REPLICATEDLOG_URL", "http://localhost:8080").split(",")]
 TLS = ssl.create_default_context(cafile=os.environ.get("REPLICATEDLOG_CACERT"))
 
 
@@ -41,6 +41,7 @@ def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
         headers["Authorization"] = f"Bearer {bearer}"
     data = None if body is None else json.dumps(body).encode()
     warn_at = time.monotonic() + 5
+    failure: object = "too few nodes have stored the entry"
     while True:
         request = urllib.request.Request(f"{NODES[0]}/api/v1/{path}", data, headers)
         try:
@@ -50,11 +51,13 @@ def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
         except urllib.error.HTTPError as error:
             if error.code < 500 and error.code not in (404, 408, 429):  # a starting node answers 404
                 raise Refused(error.code, error.read().decode()) from None
+            failure = error
         except (OSError, http.client.HTTPException) as error:
             if isinstance(getattr(error, "reason", None), ssl.SSLCertVerificationError):
                 raise
-            if time.monotonic() >= warn_at:
-                print(f"Still trying; {NODES[0]} fails with: {error}", file=sys.stderr)
-                warn_at += 60
+            failure = error
+        if time.monotonic() >= warn_at:
+            print(f"Still trying; {NODES[0]} fails with: {failure}", file=sys.stderr)
+            warn_at += 60
         NODES.append(NODES.pop(0))
         time.sleep(0.2)

@@ -10,6 +10,7 @@ import type { LogOptions } from './options.js';
 const ANSWER_MS = 5_000;
 const SLOWEST_BYTES_PER_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
+const TIME_OUT = 'no answer in time (check the network, and the load of that machine)';
 
 /** After these statuses, another node or a later try may succeed. */
 const TEMPORARY = [408, 429, 500, 502, 503, 504, 507];
@@ -164,7 +165,7 @@ export class Nodes {
       });
       text = await response.text();
     } catch (error) {
-      return ending.signal.aborted ? { why: `no answer within ${Math.round(limitMs)} ms`, mayBeStored: true } : noAnswer(error);
+      return ending.signal.aborted ? { why: TIME_OUT, mayBeStored: true } : noAnswer(error);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener('abort', end);
@@ -214,15 +215,24 @@ function judge(url: string, status: number, problem: Problem, reason: string): F
 
 function noAnswer(error: unknown): Failure {
   const { code = '', message = String(error) } = ((error as Error).cause ?? error) as { code?: string; message?: string };
-  if (/CERT|UNABLE_TO_(VERIFY|GET)/.test(code)) {
-    return { why: `its certificate is refused: ${message} (see REPLICATEDLOG_CACERT)`, isHopeless: true };
+  const hopeless = (why: string) => ({ why, isHopeless: true });
+  if (/^CERT_(HAS_EXPIRED|NOT_YET_VALID)/.test(code)) {
+    return hopeless('its certificate has expired or is not valid yet (renew it, or correct the clocks)');
   }
-  if (/^ERR_SSL_(WRONG_VERSION|PACKET_LENGTH|RECORD_LAYER)/.test(code)) return { why: 'it has no TLS on this port; use http://', isHopeless: true };
-  if (message === 'bad port') return { why: 'fetch refuses this port', isHopeless: true };
-  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return { why: 'cannot connect: unknown host' };
-  if (code === 'ECONNREFUSED') return { why: 'cannot connect: connection refused' };
-  if (code === 'UND_ERR_CONNECT_TIMEOUT') return { why: 'cannot connect: time-out' };
-  return { why: `the connection broke (${code || message}); a node with TLS needs https://`, mayBeStored: true };
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    return hopeless('its certificate is for another host (call a name that it has, or add this name to it)');
+  }
+  if (/SELF_SIGNED|CERT_SIGNATURE|UNABLE_TO_(VERIFY|GET)/.test(code)) {
+    return hopeless('its certificate is from an unknown authority (name that authority in REPLICATEDLOG_CACERT)');
+  }
+  if (code.includes('CERT')) return hopeless(`its certificate is refused: ${message}`);
+  if (/^ERR_SSL_(WRONG_VERSION|PACKET_LENGTH|RECORD_LAYER)/.test(code)) return hopeless('the port has no TLS (use http://)');
+  if (message === 'bad port') return hopeless('fetch refuses this port');
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return { why: 'unknown host (check the name in the URL)' };
+  if (code === 'ECONNREFUSED') return { why: 'connection refused (check that the server runs, and its port)' };
+  if (code === 'EHOSTUNREACH' || code === 'ENETUNREACH') return { why: 'no route to the host (check the network)' };
+  if (code === 'UND_ERR_CONNECT_TIMEOUT') return { why: TIME_OUT };
+  return { why: 'the connection ended without an answer (a port with TLS needs https://)', mayBeStored: true };
 }
 
 /** Reports a lasting failure every 30 s, and its end. */

@@ -29,6 +29,13 @@ TEMPORARY = {202, 408, 429, 500, 502, 503, 504, 507}
 # These refusals hold for each try of an append, also for one that is still under way.
 FINAL_FOR_ALL_TRIES = {400, 412, 413, 422}
 
+# By the codes of OpenSSL.
+CERTIFICATE_FAULTS = {
+    **dict.fromkeys((9, 10), "has expired or is not valid yet (renew it, or correct the clocks)"),
+    **dict.fromkeys((62, 64), "is for another host (call a name that it has, or add this name to it)"),
+    **dict.fromkeys((2, 7, 18, 19, 20, 21), "is from an unknown authority (name that authority in REPLICATEDLOG_CACERT)"),
+}
+
 
 class HopelessError(UnavailableError):
     """No node can be used with the client's settings."""
@@ -152,7 +159,7 @@ class Nodes:
         try:
             response: httpx.Response = yield Send(request)
         except (httpx.HTTPError, OSError) as error:
-            return _no_answer(error, limit)
+            return _no_answer(error)
         if response.status_code == 401 and self._has_other_token(token):
             return Failure("the token was renewed meanwhile")
         return _judge(url, response)
@@ -195,23 +202,25 @@ def _judge(url: str, response: httpx.Response) -> Answer | Failure:
     raise {"end-moved": ConflictError, "log-replaced": LogReplacedError}.get(problem, RefusedError)(why, status, problem)
 
 
-def _no_answer(error: BaseException, limit: float) -> Failure:
+def _no_answer(error: BaseException) -> Failure:
     cause: BaseException | None = error
     while cause is not None:
         if isinstance(cause, ssl.SSLCertVerificationError):
-            return Failure(f"its certificate is refused: {cause.verify_message} (see REPLICATEDLOG_CACERT)", is_hopeless=True)
+            return Failure(f"its certificate {CERTIFICATE_FAULTS.get(cause.verify_code, f'is refused: {cause.verify_message}')}",
+                           is_hopeless=True)
         if isinstance(cause, ssl.SSLError) and cause.reason in ("WRONG_VERSION_NUMBER", "RECORD_LAYER_FAILURE"):
-            return Failure("it has no TLS on this port; use http://", is_hopeless=True)
+            return Failure("the port has no TLS (use http://)", is_hopeless=True)
         if isinstance(cause, socket.gaierror):
-            return Failure("cannot connect: unknown host")
+            return Failure("unknown host (check the name in the URL)")
         if isinstance(cause, ConnectionRefusedError):
-            return Failure("cannot connect: connection refused")
+            return Failure("connection refused (check that the server runs, and its port)")
         cause = cause.__cause__ or cause.__context__ or next(iter(getattr(cause, "exceptions", ())), None)
-    if isinstance(error, (httpx.ConnectError, httpx.ConnectTimeout, httpx.PoolTimeout)):
-        return Failure(f"cannot connect: {error if isinstance(error, httpx.ConnectError) else 'time-out'}")
     if isinstance(error, httpx.TimeoutException):
-        return Failure(f"no answer within {limit:.1f} s", True)
-    return Failure(f"the connection broke ({type(error).__name__}); a node with TLS needs https://", True)
+        is_sent = not isinstance(error, (httpx.ConnectTimeout, httpx.PoolTimeout))
+        return Failure("no answer in time (check the network, and the load of that machine)", is_sent)
+    if isinstance(error, httpx.ConnectError):
+        return Failure(f"cannot connect: {error}")
+    return Failure("the connection ended without an answer (a port with TLS needs https://)", True)
 
 
 class Warnings:

@@ -27,9 +27,9 @@
   <variable name="LOG_LEVEL" defaultValue="INFO"/>
   <variable name="LOG_TRACE" defaultValue="*=audit:io.replicatedlog.*=info"/>
 
-  <!-- Hidden messages go to trace.log. -->
+  <!-- Hidden messages go to trace.log. The node itself names the cause when it refuses a certificate. -->
   <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"
-           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I,CWOWB1009W,SRVE0315E,RESTEASY002130"/>
+           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I,CWOWB1009W,SRVE0315E,RESTEASY002130,CWPKI0022E,CWPKI0311E,CWPKI0312E,CWPKI0428I,CWPKI0823E,CWPKI0824E,CWPKI0825E"/>
 
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the
@@ -47,7 +47,7 @@
   <!-- A client has 10 s for each 8 KiB, or chunk, of a body, and 75 s for its next request (clients close after 60 s). The application knows how large a body may
        be, and decompresses it: the platform takes one that breaks off for a whole one. -->
   <httpOptions id="defaultHttpOptions" removeServerHeader="true" readTimeout="10s" writeTimeout="30s" persistTimeout="75s"
-               limitNumHeaders="64" limitFieldSize="16384" AutoDecompression="false" NoCacheCookiesControl="false"/>
+               limitNumHeaders="64" limitFieldSize="32768" AutoDecompression="false" NoCacheCookiesControl="false"/>
   <!-- So long a server that stops lets answers end: as long as a primary may take to hand over. It waits up to 30 s for its own
        threads, and then, by default, for another minute. -->
   <channelfw chainQuiesceTimeout="10s"/>

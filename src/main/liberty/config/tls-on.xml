@@ -15,6 +15,9 @@
 
   <httpEndpoint id="defaultHttpEndpoint" httpsPort="${HTTPS_PORT}"/>
 
+  <!-- The caller reports a failed handshake with its cause. The server would write a stack trace for each one. -->
+  <sslOptions id="defaultSSLOptions" suppressHandshakeErrors="true"/>
+
   <!-- Certificates are renewed while the node runs: new connections use what is in the files, whatever UPDATE_TRIGGER says of the others.
        The node calls others with the same settings, and with the names that they are called by. -->
   <ssl id="defaultSSLConfig" keyStoreRef="nodeKeyStore" trustStoreRef="trustStore" sslProtocol="TLSv1.3,TLSv1.2"

@@ -1792,7 +1792,7 @@ components:
           examples: [0]
         lastError:
           type: string
-          description: Why the last call failed; absent after a call that succeeded
+          description: Why the last heartbeat or call failed; absent after both have succeeded
         otherRules:
           type: array
           items: { type: string }

@@ -27,6 +27,7 @@ import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Instant;
+import java.util.Optional;
 import org.eclipse.microprofile.config.Config;
 
 /** Lets other beans inject the parts of the node. */
@@ -147,8 +148,10 @@ class NodeParts {
     @Produces
     @Singleton
     CertificateWatch certificate(Config settings) {
-        CertificateWatch watch =
-                new CertificateWatch(new TlsStores(Settings.of(settings))::certificateEnds, Instant::now);
+        CertificateWatch watch = new CertificateWatch(
+                new TlsStores(Settings.of(settings))::certificateEnds,
+                Optional.of(config.url()).filter(url -> !config.isAlone()),
+                Instant::now);
         if (config.access().tls()) {
             watch.check();
             threads.every(CertificateWatch.PERIOD_MS, watch::check);

@@ -77,7 +77,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("access", List.of("rules", "runtime", "log", "settings", "time"));
         DEPENDENCIES.put("reading", List.of("runtime", "log", "threads", "time"));
         DEPENDENCIES.put("streams", List.of("reading", "log", "threads", "time"));
-        DEPENDENCIES.put("protocol", List.of("identity", "log", "tracing", "tls", "settings"));
+        DEPENDENCIES.put("protocol", List.of("calls", "identity", "log", "tracing", "tls", "settings"));
         DEPENDENCIES.put("heartbeat", List.of("protocol", "identity", "runtime", "tracing", "settings", "time"));
         DEPENDENCIES.put(
                 "storage", List.of("protocol", "identity", "reading", "runtime", "log", "threads", "settings", "time"));
@@ -115,6 +115,7 @@ class ArchitectureTest {
         DEPENDENCIES.put(
                 "election",
                 List.of(
+                        "calls",
                         "primary",
                         "secondary",
                         "storage",
@@ -150,11 +151,33 @@ class ArchitectureTest {
                         "time"));
         DEPENDENCIES.put("http", List.of("reading", "log", "threads", "settings", "time"));
         DEPENDENCIES.put(
+                "consumers", List.of("identity", "log", "primary", "reading", "runtime", "streams", "threads", "time"));
+        DEPENDENCIES.put(
+                "metrics",
+                List.of(
+                        "rules",
+                        "election",
+                        "primary",
+                        "storage",
+                        "heartbeat",
+                        "protocol",
+                        "identity",
+                        "streams",
+                        "reading",
+                        "runtime",
+                        "log",
+                        "consumers",
+                        "tls",
+                        "threads",
+                        "settings",
+                        "time"));
+        DEPENDENCIES.put(
                 "api",
                 List.of(
                         "rules",
                         NODE,
                         "access",
+                        "metrics",
                         "http",
                         "backup",
                         "erasure",
@@ -193,27 +216,6 @@ class ArchitectureTest {
                         "settings",
                         "time"));
         DEPENDENCIES.put("health", List.of("rules", "election", "runtime"));
-        DEPENDENCIES.put(
-                "consumers", List.of("identity", "log", "primary", "reading", "runtime", "streams", "threads", "time"));
-        DEPENDENCIES.put(
-                "metrics",
-                List.of(
-                        "rules",
-                        "election",
-                        "primary",
-                        "storage",
-                        "heartbeat",
-                        "protocol",
-                        "identity",
-                        "streams",
-                        "reading",
-                        "runtime",
-                        "log",
-                        "consumers",
-                        "tls",
-                        "threads",
-                        "settings",
-                        "time"));
         DEPENDENCIES.put(
                 "testing",
                 List.of(

@@ -4,20 +4,27 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.jwk.AsymmetricJWK;
+import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWK;
+import com.nimbusds.jose.jwk.OctetKeyPair;
 import com.nimbusds.jose.util.Base64;
 import com.nimbusds.jose.util.JSONObjectUtils;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.KeyFactory;
 import java.security.cert.CertificateFactory;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.RSAPrivateKeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +39,9 @@ import java.util.regex.Pattern;
 record KeySet(List<Named> keys) {
 
     private static final Pattern PEM = Pattern.compile("-----BEGIN ([A-Z ]+)-----([^-]*)-----END \\1-----");
+
+    /** The bytes of DER before the 32 bytes of such a key. */
+    private static final String ED25519_PREFIX = "302a300506032b6570032100";
 
     /** @param id the {@code kid}; a key without one fits every token */
     record Named(Optional<String> id, Key key) {}
@@ -95,12 +105,20 @@ record KeySet(List<Named> keys) {
             json.remove("use", "");
             JWK jwk = JWK.parse(json);
             boolean isForOtherUse = (isPrivate ? "sig" : "enc").equals(json.get("use"));
+            if (!isForOtherUse
+                    && !isPrivate
+                    && jwk instanceof OctetKeyPair edwards
+                    && Curve.Ed25519.equals(edwards.getCurve())) {
+                byte[] encoded =
+                        HexFormat.of().parseHex(ED25519_PREFIX + HexFormat.of().formatHex(edwards.getDecodedX()));
+                return Optional.of(new Named(Optional.ofNullable(jwk.getKeyID()), fromDer(encoded, false)));
+            }
             if (isForOtherUse || !(jwk instanceof AsymmetricJWK pair)) {
                 return Optional.empty();
             }
             return Optional.<Key>ofNullable(isPrivate ? pair.toPrivateKey() : pair.toPublicKey())
                     .map(key -> new Named(Optional.ofNullable(jwk.getKeyID()), key));
-        } catch (ParseException | JOSEException e) {
+        } catch (ParseException | JOSEException | GeneralSecurityException e) {
             return Optional.empty();
         }
     }
@@ -112,6 +130,8 @@ record KeySet(List<Named> keys) {
             byte[] bytes = new Base64(block.group(2)).decode();
             if (block.group(1).equals(isPrivate ? "PRIVATE KEY" : "PUBLIC KEY")) {
                 keys.add(new Named(Optional.empty(), fromDer(bytes, isPrivate)));
+            } else if (block.group(1).equals(isPrivate ? "RSA PRIVATE KEY" : "RSA PUBLIC KEY")) {
+                keys.add(new Named(Optional.empty(), fromPkcs1(bytes, isPrivate)));
             } else if (block.group(1).equals("CERTIFICATE") && !isPrivate && keys.isEmpty()) {
                 // Only the first certificate of a chain is the issuer's.
                 Key key = CertificateFactory.getInstance("X.509")
@@ -133,7 +153,33 @@ record KeySet(List<Named> keys) {
         try {
             return KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(bytes));
         } catch (InvalidKeySpecException notRsa) {
-            return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(bytes));
+            boolean isEdwards = HexFormat.of().formatHex(bytes).startsWith(ED25519_PREFIX);
+            return KeyFactory.getInstance(isEdwards ? "Ed25519" : "EC").generatePublic(new X509EncodedKeySpec(bytes));
         }
+    }
+
+    /** PKCS#1 is a sequence of integers in DER. A private key begins with a version. */
+    private static Key fromPkcs1(byte[] bytes, boolean isPrivate) throws GeneralSecurityException {
+        ByteBuffer sequence = ByteBuffer.wrap(nextValue(ByteBuffer.wrap(bytes)));
+        List<BigInteger> numbers = new ArrayList<>();
+        while (sequence.hasRemaining()) {
+            numbers.add(new BigInteger(nextValue(sequence)));
+        }
+        KeyFactory rsa = KeyFactory.getInstance("RSA");
+        return isPrivate
+                ? rsa.generatePrivate(new RSAPrivateKeySpec(numbers.get(1), numbers.get(3)))
+                : rsa.generatePublic(new RSAPublicKeySpec(numbers.get(0), numbers.get(1)));
+    }
+
+    /** Reads a tag, a length of at most two bytes, and the value. */
+    private static byte[] nextValue(ByteBuffer der) {
+        der.get();
+        int first = Byte.toUnsignedInt(der.get());
+        int length = first == 0x82
+                ? Short.toUnsignedInt(der.getShort())
+                : first == 0x81 ? Byte.toUnsignedInt(der.get()) : first;
+        byte[] value = new byte[length];
+        der.get(value);
+        return value;
     }
 }

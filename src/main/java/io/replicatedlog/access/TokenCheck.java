@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWEObject;
+import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSObject;
 import com.nimbusds.jose.crypto.RSADecrypter;
 import com.nimbusds.jose.crypto.factories.DefaultJWSVerifierFactory;
@@ -15,8 +16,11 @@ import io.replicatedlog.settings.RoleSettings;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.net.http.HttpClient;
+import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.interfaces.EdECPublicKey;
 import java.text.ParseException;
 import java.time.Instant;
 import java.util.List;
@@ -27,11 +31,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 
 /** Decides whether a token is valid, and whose it is. Never waits. Thread-safe. */
 public final class TokenCheck {
 
-    /** Checking a signature takes about as long as an append, so valid tokens are remembered. Each has at most 16 KiB. */
+    /** Checking a signature takes about as long as an append, so valid tokens are remembered. Each has at most 32 KiB. */
     private static final int MAX_REMEMBERED = 1_000;
 
     private static final int MAX_NAME_BYTES = 256;
@@ -41,6 +46,7 @@ public final class TokenCheck {
     /** The malformed roles that were logged. */
     private final Set<String> malformed = ConcurrentHashMap.newKeySet();
 
+    private final EndingTokens ending = new EndingTokens();
     private final TokenSettings settings;
     private final RoleSettings roles;
     private final IssuerKeys keys;
@@ -48,7 +54,7 @@ public final class TokenCheck {
     private final Map<String, Verified> remembered = new ConcurrentHashMap<>();
 
     /** A token that is valid between two times, as long as the issuer's keys are the same. */
-    private record Verified(Caller caller, long fromMs, long untilMs, KeySet by) {}
+    private record Verified(Caller caller, long fromMs, long untilMs, long remindFromMs, KeySet by) {}
 
     /**
      * Begins to fetch the issuer's keys.
@@ -76,7 +82,12 @@ public final class TokenCheck {
         return keys.firstFetch();
     }
 
-    public Caller check(String token) {
+    Caller check(String token) {
+        return check(token, Revocations.NONE);
+    }
+
+    /** @param revocations a revoked token is valid here, but needs no renewal */
+    public Caller check(String token, Revocations revocations) {
         Verified verified = remembered.get(token);
         if (verified == null || verified.by() != keys.present().orElseThrow()) {
             verified = verify(token);
@@ -95,7 +106,15 @@ public final class TokenCheck {
         if (nowMs + settings.skewMs < verified.fromMs()) {
             throw invalid("The token is not valid before " + Instant.ofEpochMilli(verified.fromMs()));
         }
+        if (nowMs >= verified.remindFromMs() && !revocations.has(verified.caller())) {
+            ending.used(verified.caller(), nowMs);
+        }
         return verified.caller();
+    }
+
+    /** The seconds that the {@linkplain EndingTokens ending tokens} have left, by their names. */
+    public Map<String, Long> endingTokens(Revocations revocations) {
+        return ending.remainingSeconds(clock.wallClockMs(), revocations);
     }
 
     /** The checks that need no key come first, so that a token which can never pass gets 401 while the issuer is down. */
@@ -107,7 +126,11 @@ public final class TokenCheck {
         }
         TokenClaims claims = new TokenClaims(json::get, roles);
         if (!settings.algorithms.contains(signed.getHeader().getAlgorithm())) {
-            throw invalid("The algorithm of the token's signature is not accepted");
+            throw invalid("The algorithm of the token's signature is not among "
+                    + settings.algorithms.stream()
+                            .map(JWSAlgorithm::getName)
+                            .sorted()
+                            .collect(Collectors.joining(", ")));
         }
         if (!(json.get("iss") instanceof String issuer
                 && (settings.issuers.contains(issuer) || settings.issuers.contains("ALL_ISSUERS")))) {
@@ -130,7 +153,7 @@ public final class TokenCheck {
         Caller caller =
                 new Caller(name, named, new Rights(named), json.get("jti") instanceof String id ? id : "", untilMs);
         caller.rights().malformed().forEach(role -> logOnce(role, name));
-        return new Verified(caller, fromMs, untilMs, signer);
+        return new Verified(caller, fromMs, untilMs, EndingTokens.remindFromMs(fromMs, untilMs), signer);
     }
 
     /** Each entry stores the name, and people read it in terminals and log files. */
@@ -178,10 +201,22 @@ public final class TokenCheck {
 
     private static boolean isSigned(JWSObject signed, Key key) {
         try {
-            return signed.verify(new DefaultJWSVerifierFactory().createJWSVerifier(signed.getHeader(), key));
-        } catch (JOSEException e) {
+            return key instanceof EdECPublicKey edwards
+                    ? isSignedByEdDsa(signed, edwards)
+                    : signed.verify(new DefaultJWSVerifierFactory().createJWSVerifier(signed.getHeader(), key));
+        } catch (JOSEException | GeneralSecurityException e) {
             return false; // the key is of another kind
         }
+    }
+
+    /** Nimbus needs another library for this algorithm; Java has it. */
+    private static boolean isSignedByEdDsa(JWSObject signed, EdECPublicKey key) throws GeneralSecurityException {
+        Signature signature = Signature.getInstance("EdDSA");
+        signature.initVerify(key);
+        signature.update(signed.getSigningInput());
+        return JWSAlgorithm.Family.ED.contains(signed.getHeader().getAlgorithm())
+                && signed.getHeader().getCriticalParams() == null
+                && signature.verify(signed.getSignature().decode());
     }
 
     private JWSObject parse(String token) {

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import io.replicatedlog.settings.RoleSettings;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +21,8 @@ record TokenClaims(Function<String, Object> claims, RoleSettings settings) {
     /** The beginning of every role. Other groups take no memory. */
     private static final String ROLE = "log-";
 
+    private static final Set<String> SCOPES = Set.of("scope", "scp");
+
     /** The first of the claims that MicroProfile JWT takes for the name; empty if the token has none. */
     Optional<String> name() {
         return Stream.of("upn", "preferred_username", "sub")
@@ -29,14 +32,24 @@ record TokenClaims(Function<String, Object> claims, RoleSettings settings) {
 
     /** A group may have a slash in front, as Keycloak writes the path of a group at the top. */
     Set<String> roles() {
-        Stream<String> named = Stream.concat(Stream.of("groups"), settings.claim().stream())
-                .flatMap(this::texts)
+        Stream<String> named = Stream.concat(
+                        texts("groups"), settings.claim().stream().flatMap(this::rolesIn))
                 .map(role -> role.startsWith("/") ? role.substring(1) : role);
         Stream<String> granted = text(claims.apply("sub")).stream()
                 .flatMap(subject -> settings.bySubject().getOrDefault(subject, Set.of()).stream());
         return Stream.concat(named, granted)
                 .filter(role -> role.startsWith(ROLE))
                 .collect(toUnmodifiableSet());
+    }
+
+    /** OAuth writes its scopes as one text, with spaces between them. The name of a group may have a space, and stays whole. */
+    private Stream<String> rolesIn(String claim) {
+        return texts(claim).flatMap(text -> {
+            List<String> words = List.of(text.strip().split("\\s+"));
+            return SCOPES.contains(claim) || words.stream().allMatch(word -> word.startsWith(ROLE))
+                    ? words.stream()
+                    : Stream.of(text);
+        });
     }
 
     /** The value of a claim that is one text or a list. */

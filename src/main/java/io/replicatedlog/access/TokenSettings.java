@@ -30,7 +30,12 @@ public final class TokenSettings {
     /** Only signatures with a key pair: with a shared key, the public key would sign tokens. */
     private static final Set<JWSAlgorithm> ALGORITHMS = Stream.concat(
                     JWSAlgorithm.Family.RSA.stream(),
-                    Stream.of(JWSAlgorithm.ES256, JWSAlgorithm.ES384, JWSAlgorithm.ES512))
+                    Stream.of(
+                            JWSAlgorithm.ES256,
+                            JWSAlgorithm.ES384,
+                            JWSAlgorithm.ES512,
+                            JWSAlgorithm.EdDSA,
+                            JWSAlgorithm.Ed25519))
             .collect(toUnmodifiableSet());
 
     final Set<String> issuers;
@@ -139,7 +144,9 @@ public final class TokenSettings {
         }
         if (!ALGORITHMS.containsAll(named)) {
             throw new ConfigurationException(
-                    variable(ALGORITHM), String.join(",", names), "RS, PS or ES with 256, 384 or 512, such as RS256");
+                    variable(ALGORITHM),
+                    String.join(",", names),
+                    "RS, PS or ES with 256, 384 or 512, such as RS256; or EdDSA");
         }
         return named;
     }

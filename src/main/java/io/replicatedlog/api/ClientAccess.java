@@ -12,6 +12,7 @@ import io.replicatedlog.access.TokenCheck;
 import io.replicatedlog.access.TokenSettings;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.metrics.ChangingGauges;
 import io.replicatedlog.protocol.HttpClients;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.LogText;
@@ -48,8 +49,10 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.metrics.Counter;
+import org.eclipse.microprofile.metrics.MetricID;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
 
@@ -66,6 +69,8 @@ public class ClientAccess implements DynamicFeature {
 
     private static final String SCHEME = "Bearer";
     private static final long FIRST_FETCH_MS = 5_000;
+    private static final String ENDING = "replicatedlog.token.remaining.seconds";
+    private static final long ENDING_PERIOD_MS = 5_000;
 
     /** The request property with the {@link Permit}. */
     private static final String PERMIT = Permit.class.getName();
@@ -117,12 +122,21 @@ public class ClientAccess implements DynamicFeature {
                     () -> HttpClients.ofIssuer(config.access().tls()),
                     threads,
                     Clock.SYSTEM);
+            ChangingGauges ending = new ChangingGauges(
+                    registry, Map.of(ENDING, "The time that a token in use has left, shortly before its end"));
+            threads.every(ENDING_PERIOD_MS, () -> ending.publish(endingTokens()));
             // The ports are still closed. Without this wait, the first requests would get 503 from a node that is
             // ready.
             tokens.firstFetch()
                     .completeOnTimeout(null, FIRST_FETCH_MS, TimeUnit.MILLISECONDS)
                     .join();
         }
+    }
+
+    private Map<MetricID, Number> endingTokens() {
+        return tokens.endingTokens(revocations).entrySet().stream()
+                .collect(Collectors.toMap(
+                        token -> new MetricID(ENDING, new Tag("name", token.getKey())), Map.Entry::getValue));
     }
 
     @Override
@@ -202,7 +216,7 @@ public class ClientAccess implements DynamicFeature {
         String path = request.getUriInfo().getPath(false);
         Consumer<AccessRefusedException> report = refusal -> report(method + " /api" + path, refusal);
         try {
-            return new Permit(tokens.check(token(request)), revocations, report);
+            return new Permit(tokens.check(token(request), revocations), revocations, report);
         } catch (AccessRefusedException e) {
             report.accept(e);
             throw e;

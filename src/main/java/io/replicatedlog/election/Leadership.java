@@ -630,6 +630,11 @@ public final class Leadership implements Replica.Listener {
                 () -> resign("The node stopped while this append waited", "it is stopping"));
     }
 
+    /** Returns whether {@link #transferLeadershipOnStop} has a follower to transfer to. */
+    public boolean hasSuccessor() {
+        return transfer.successor().isPresent();
+    }
+
     // --- the role and the primary, as this node knows them
 
     public Role role() {

@@ -65,11 +65,15 @@ final class LeadershipTransfer {
      */
     CompletionStage<Boolean> transferLeadershipOnStop(Runnable stepDown) {
         BooleanSupplier isOver = () -> parts.primaryLog().currentEpoch().isEmpty();
-        return parts.replication()
-                .furthestFollower()
-                .filter(member -> parts.primaryLog().isEstablished())
+        return successor()
                 .map(member -> new Transfer(member, isOver, stepDown).run())
                 .orElseGet(() -> CompletableFuture.completedFuture(true));
+    }
+
+    Optional<Member> successor() {
+        return parts.replication()
+                .furthestFollower()
+                .filter(member -> parts.primaryLog().isEstablished());
     }
 
     /**

@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
+import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
@@ -159,7 +160,7 @@ final class PreVote {
     synchronized String describe() {
         String missing = voters.others().stream()
                 .filter(member -> !granted.containsKey(member))
-                .map(member -> member + ": " + refusals.getOrDefault(member, "no answer"))
+                .map(member -> member + ": " + refusals.getOrDefault(member, ConnectionFault.TIME_OUT.toString()))
                 .collect(joining("; "));
         String why = missing.isEmpty() ? "" : " (" + missing + ")";
         Map<Member, UUID> logs = logs();
@@ -182,7 +183,7 @@ final class PreVote {
                 + (incomplete.isEmpty() ? "" : "; not counted, because they may lack entries: " + incomplete)
                 + describeOldCopies()
                 + (ids.isEmpty() && !hasPrimary ? ". A new log begins once every member runs" : "")
-                + (hasPrimary ? "" : voters.remedy(granted.size()));
+                + (hasPrimary || ids.isEmpty() ? "" : voters.remedy(granted.size(), refusals.values()));
     }
 
     /** The known logs of all members, in the order of the members. */

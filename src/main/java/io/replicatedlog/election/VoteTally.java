@@ -200,8 +200,7 @@ final class VoteTally {
             return new Wait("no answering member has a log, and another node is configured to create it");
         }
         if (missing > 0 && !isForced) {
-            return new Wait("a new log needs the votes of all members; missing: " + summary.of(missing())
-                    + voters.remedy(votes.size()));
+            return new Wait("a new log needs the votes of all members; missing: " + summary.of(missing()));
         }
         return new Win(electionResult(newLog, isForced, true), Optional.empty(), own, true, risk(isForced, missing));
     }
@@ -220,8 +219,9 @@ final class VoteTally {
         boolean isForced = missing > 0 && (isAlone || isSufficient(usable.size()));
         if (missing > 0 && !isForced) {
             String otherLogs = summary.ofOtherLogsThan(log);
-            return new Wait("votes missing for epoch " + epoch + ": " + missing + ", from "
-                    + summary.of(without(complete)) + (otherLogs.isEmpty() ? voters.remedy(usable.size()) : otherLogs));
+            return new Wait(
+                    "votes missing for epoch " + epoch + ": " + missing + ", from " + summary.of(without(complete))
+                            + (otherLogs.isEmpty() ? voters.remedy(usable.size(), refusals.values()) : otherLogs));
         }
         Map<Member, LogPosition> sources = isForced || haveAllVoted ? usable : complete;
         Optional<Map.Entry<Member, LogPosition>> furthest =

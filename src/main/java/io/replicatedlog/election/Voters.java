@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
@@ -36,10 +37,12 @@ record Voters(Member self, Members members, boolean createsLog, boolean isFixed,
 
     /**
      * Describes how an operator can let this node win with this number of votes; empty if a number has been declared
-     * sufficient already.
+     * sufficient already, or if a missing member evidently runs.
+     *
+     * @param refusals the reasons of the members that have not voted
      */
-    String remedy(int count) {
-        return sufficient.isEmpty()
+    String remedy(int count, Collection<String> refusals) {
+        return sufficient.isEmpty() && refusals.stream().noneMatch(ConnectionFault::showsRunningServer)
                 ? ". If the missing members are lost for good: replicatedlog.recovery-answers=" + count
                         + " lets this node become the primary without them; entries that only they hold are lost"
                 : "";

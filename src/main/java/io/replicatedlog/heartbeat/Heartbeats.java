@@ -84,6 +84,13 @@ public final class Heartbeats {
         return poll == null ? Health.SUSPECTED : poll.health().health();
     }
 
+    /** The reason of a member's last heartbeat, if that one was missed. */
+    public Optional<String> lastMiss(Member member) {
+        return Optional.ofNullable(polls.get(member))
+                .flatMap(poll -> poll.health().lastMiss())
+                .map(Miss::why);
+    }
+
     /** The member acknowledged entries: a sign of life, as an answered heartbeat. */
     public void alive(Member member) {
         Poll poll = polls.get(member);

@@ -90,6 +90,7 @@ public class NodeStop {
         long startMs = Clock.SYSTEM.nowMs();
         requests.refuseRequests();
         node.releaseReaders();
+        boolean hasSuccessor = node.leadership().hasSuccessor() && config.failover() == NodeConfig.Failover.AUTOMATIC;
         CompletableFuture<Boolean> transfer = transferLeadership();
 
         try {
@@ -102,6 +103,8 @@ public class NodeStop {
 
         if (!hasEnded(transfer, startMs + TRANSFER_MS) || !transfer.join()) {
             System.out.println("Leadership transfer failed; the other nodes will elect a primary");
+        } else if (hasSuccessor) {
+            System.out.println("Leadership transferred to another node");
         }
     }
 

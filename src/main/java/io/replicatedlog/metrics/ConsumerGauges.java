@@ -37,7 +37,6 @@ public class ConsumerGauges {
             LOST, "1 if a trim may have removed entries that the consumer had not handled",
             INVALID, "1 for what is wrong with the consumer's position");
 
-    private volatile Map<MetricID, Number> values = Map.of();
     private volatile boolean isComplete = true;
 
     @Inject
@@ -51,10 +50,11 @@ public class ConsumerGauges {
                 described(
                         "replicatedlog.consumers.unmeasured", "1 while the age of some consumer's entries is unknown"),
                 () -> isComplete ? 0 : 1);
-        consumers.onSurvey(this::publish);
+        ChangingGauges gauges = new ChangingGauges(registry, DESCRIPTIONS);
+        consumers.onSurvey(result -> publish(result, gauges));
     }
 
-    private void publish(Result result) {
+    private void publish(Result result, ChangingGauges gauges) {
         Map<MetricID, Number> now = new HashMap<>();
         for (Consumer consumer : result.consumers()) {
             Tag name = new Tag("consumer", consumer.name());
@@ -69,15 +69,7 @@ public class ConsumerGauges {
         result.invalid()
                 .forEach((name, reason) ->
                         now.put(new MetricID(INVALID, new Tag("consumer", name), new Tag("reason", reason)), 1));
-        Map<MetricID, Number> before = values;
-        values = now;
+        gauges.publish(now);
         isComplete = result.isComplete();
-        before.keySet().stream().filter(id -> !now.containsKey(id)).forEach(registry::remove);
-        now.keySet().stream()
-                .filter(id -> !before.containsKey(id))
-                .forEach(id -> registry.gauge(
-                        described(id.getName(), DESCRIPTIONS.get(id.getName())),
-                        () -> values.getOrDefault(id, Double.NaN),
-                        id.getTagsAsArray()));
     }
 }

@@ -92,11 +92,13 @@ public final class Replication implements SecondaryReplicator.Listener {
      * @param acknowledged it holds everything below this offset
      * @param lag the number of entries that it lacks
      * @param remainingSeconds the estimated time until it has caught up; empty if short or unknown
+     * @param lastMiss the reason of its last heartbeat, if that one was missed
      */
     public record SecondaryStatus(
             Member member,
             boolean isLearner,
             Health health,
+            Optional<String> lastMiss,
             long acknowledged,
             long lag,
             OptionalLong remainingSeconds,
@@ -382,6 +384,7 @@ public final class Replication implements SecondaryReplicator.Listener {
                         .filter(members -> members.isLearner(replicator.member()))
                         .isPresent(),
                 node.heartbeats().health(replicator.member()),
+                node.heartbeats().lastMiss(replicator.member()),
                 acknowledged,
                 Math.max(0, log.end() - acknowledged),
                 replicator.remainingSeconds(),

@@ -1,11 +1,10 @@
 package io.replicatedlog.protocol;
 
+import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.log.ReplicatedLogException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
-import java.nio.channels.UnresolvedAddressException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException;
 
 /** Describes failed calls to other nodes in a few words. */
@@ -22,24 +22,17 @@ public final class Failure {
 
     /** Describes a failure for operators, without class names. */
     public static String describe(Throwable failure) {
-        Optional<String> own = ownMessage(failure);
-        if (own.isPresent()) {
-            return own.get();
-        }
-        Throwable root = rootOf(failure);
-        if (root instanceof ConnectException) {
-            return "connection refused";
-        }
-        if (isTimeout(failure)) {
-            return "no answer in time";
-        }
-        if (root instanceof UnknownHostException || root instanceof UnresolvedAddressException) {
-            return "unknown host name";
-        }
-        if (root instanceof IOException) {
-            return "connection lost";
-        }
-        return "call failed";
+        return ownMessage(failure)
+                .or(() -> ConnectionFault.describe(failure, "TLS_AUTHORITIES_FILE or TLS_TRUST_STORE"))
+                .orElseGet(() -> describeUnusual(failure));
+    }
+
+    private static String describeUnusual(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Failure::causeOf)
+                .filter(SSLException.class::isInstance)
+                .map(tls -> "TLS fails: " + tls.getMessage())
+                .findFirst()
+                .orElse(rootOf(failure) instanceof IOException ? "connection lost" : "call failed");
     }
 
     /** Makes a call, and turns an exception that it throws into a failed stage. */

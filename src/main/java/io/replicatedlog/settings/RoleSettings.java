@@ -27,7 +27,7 @@ public record RoleSettings(Optional<String> claim, Map<String, Set<String>> bySu
     private static final String CLAIM = "replicatedlog.roles-claim";
     private static final String SUBJECTS = "replicatedlog.subject-roles";
     private static final Pattern PAIR = Pattern.compile(
-            "(.*\\S)\\s*=\\s*(log-(?:reader|writer|admin|backup|(?:reader|writer|consumer):(?:[\\w.~:-]{1,200}\\*?|\\*)))");
+            "(.*\\S)\\s*=\\s*(log-(?:reader|writer|admin|backup|eraser|trimmer|(?:reader|writer|consumer|eraser):(?:[\\w.~:-]{1,200}\\*?|\\*)))");
 
     /** @throws ConfigurationException if a value is invalid */
     static RoleSettings read(Function<String, Optional<String>> settings) {

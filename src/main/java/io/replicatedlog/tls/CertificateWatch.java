@@ -1,8 +1,10 @@
 package io.replicatedlog.tls;
 
 import io.replicatedlog.settings.ConfigurationException;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
@@ -20,13 +22,18 @@ public final class CertificateWatch {
 
     private final Supplier<TlsStores.Ends> stored;
     private final Supplier<Instant> clock;
+    private final Optional<String> host;
 
     private volatile TlsStores.Ends ends;
     private String lastWarning = "";
     private Instant warnedAt = Instant.MIN;
 
-    /** @param stored reads the end from the key store, or throws a {@link ConfigurationException} */
-    public CertificateWatch(Supplier<TlsStores.Ends> stored, Supplier<Instant> clock) {
+    /**
+     * @param stored reads the end from the key store, or throws a {@link ConfigurationException}
+     * @param url by which the other nodes call this one; empty if there are none
+     */
+    public CertificateWatch(Supplier<TlsStores.Ends> stored, Optional<URI> url, Supplier<Instant> clock) {
+        this.host = url.filter(own -> "https".equals(own.getScheme())).map(URI::getHost);
         this.stored = stored;
         this.clock = clock;
     }
@@ -55,9 +62,21 @@ public final class CertificateWatch {
         Instant end = ends.earliest();
         if (now.isAfter(end)) {
             warn(now, "The TLS certificate expired at " + end + "; callers refuse this node. Renew the certificate");
+        } else if (host.isPresent() && ends.hosts().stream().noneMatch(name -> covers(name, host.get()))) {
+            warn(
+                    now,
+                    "The TLS certificate is for " + ends.hosts() + ", not for " + host.get()
+                            + "; other nodes refuse this one. Renew the certificate with that name");
         } else if (now.plus(NOTICE).isAfter(end)) {
             warn(now, "The TLS certificate expires at " + end + "; renew it before then");
         }
+    }
+
+    /** An address of IPv6 has many spellings, so any such address counts. */
+    private static boolean covers(String name, String host) {
+        return name.equalsIgnoreCase(host)
+                || name.equalsIgnoreCase(host.replaceFirst("^[^.]+", "*"))
+                || host.startsWith("[") && name.contains(":");
     }
 
     private void warn(Instant now, String warning) {

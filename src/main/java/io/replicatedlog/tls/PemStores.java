@@ -19,8 +19,10 @@ import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -126,7 +128,7 @@ final class PemStores {
         throw key.refusal(new KeyException("the key does not match the certificate, or Java lacks its algorithm"));
     }
 
-    /** A store needs each certificate before that of its issuer. A file may have any order. */
+    /** A store needs each certificate before that of its issuer. A file may have any order, and several issuers of one name. */
     private static X509Certificate[] chainOf(X509Certificate own, List<X509Certificate> certificates) {
         List<X509Certificate> chain = new ArrayList<>();
         Optional<X509Certificate> next = Optional.of(own);
@@ -134,11 +136,25 @@ final class PemStores {
             X509Certificate last = next.get();
             chain.add(last);
             next = certificates.stream()
-                    .filter(issuer -> !chain.contains(issuer)
-                            && issuer.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
-                    .findFirst();
+                    .filter(issuer -> !chain.contains(issuer) && hasIssued(issuer, last) && !hasIssued(last, last))
+                    .min(Comparator.comparing(issuer -> !isValidNow(issuer))); // of equals, the first one
         }
         return chain.toArray(X509Certificate[]::new);
+    }
+
+    private static boolean isValidNow(X509Certificate certificate) {
+        Instant now = Instant.now();
+        return !now.isBefore(certificate.getNotBefore().toInstant())
+                && now.isBefore(certificate.getNotAfter().toInstant());
+    }
+
+    private static boolean hasIssued(X509Certificate issuer, X509Certificate issued) {
+        try {
+            issued.verify(issuer.getPublicKey());
+            return issuer.getSubjectX500Principal().equals(issued.getIssuerX500Principal());
+        } catch (GeneralSecurityException ofAnotherKey) {
+            return false;
+        }
     }
 
     private interface Filling {

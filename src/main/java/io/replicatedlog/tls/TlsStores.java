@@ -15,6 +15,7 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -25,6 +26,9 @@ public final class TlsStores {
     private static final String KEYS = "TLS_KEY_STORE";
     private static final String TRUST = "TLS_TRUST_STORE";
     private static final String PASSWORD = "TLS_KEY_STORE_PASSWORD";
+
+    /** The type of an alternative name in X.509. */
+    private static final int HOST_NAME = 2;
 
     private final Settings settings;
 
@@ -48,8 +52,9 @@ public final class TlsStores {
      *
      * @param own of this node's certificate; the latest one if there are several
      * @param earliest of all certificates in their chains. Java accepts an expired authority; other callers do not
+     * @param hosts the host names and addresses in this node's certificates
      */
-    public record Ends(Instant own, Instant earliest) {}
+    public record Ends(Instant own, Instant earliest, List<String> hosts) {}
 
     /**
      * Takes in renewed PEM files, and reads the key store.
@@ -63,10 +68,12 @@ public final class TlsStores {
         return read(KEYS, "a PKCS12 file with a private key and its certificate", store -> {
             List<Instant> own = new ArrayList<>();
             List<Instant> all = new ArrayList<>();
+            List<String> hosts = new ArrayList<>();
             for (String alias : Collections.list(store.aliases())) {
                 if (store.entryInstanceOf(alias, KeyStore.PrivateKeyEntry.class)) {
                     store.getKey(alias, password());
                     own.add(end(store.getCertificate(alias)));
+                    hosts.addAll(hosts((X509Certificate) store.getCertificate(alias)));
                     Stream.of(store.getCertificateChain(alias))
                             .map(TlsStores::end)
                             .forEach(all::add);
@@ -75,8 +82,21 @@ public final class TlsStores {
             if (own.isEmpty()) {
                 throw new KeyStoreException("the file has no private key");
             }
-            return new Ends(Collections.max(own), Collections.min(all));
+            return new Ends(Collections.max(own), Collections.min(all), hosts);
         });
+    }
+
+    /** Java takes the common name of a certificate that has no other names. An address counts only as a name of that type. */
+    private static List<String> hosts(X509Certificate certificate) throws GeneralSecurityException {
+        Collection<List<?>> given = certificate.getSubjectAlternativeNames();
+        String common = certificate.getSubjectX500Principal().getName().replaceFirst("(?:.*,)?CN=([^,]*).*", "$1");
+        return (given == null ? List.<List<?>>of(List.of(HOST_NAME, common)) : given)
+                .stream()
+                        .map(name -> name.get(0).equals(HOST_NAME)
+                                        && name.get(1).toString().matches("[0-9.]+")
+                                ? "DNS:" + name.get(1)
+                                : name.get(1).toString())
+                        .toList();
     }
 
     private static Instant end(Certificate certificate) {

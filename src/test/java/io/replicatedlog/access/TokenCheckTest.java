@@ -34,8 +34,14 @@ import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.RoleSettings;
 import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.Signature;
+import java.security.interfaces.RSAPrivateKey;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -119,6 +125,72 @@ class TokenCheckTest {
             assertThatThrownBy(() -> tokens.check(token)).hasMessageContaining(refusal);
             assertRefused(token, refusal.startsWith("expired") ? EXPIRED_TOKEN : INVALID_TOKEN);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"EdDSA, true", "Ed25519, false"})
+    void shouldAcceptEd25519AsPemAndAsJwk(String algorithm, boolean isPem) throws Exception {
+        KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+        byte[] key = pair.getPublic().getEncoded();
+        answer = CompletableFuture.completedFuture(
+                isPem
+                        ? "-----BEGIN PUBLIC KEY-----\n" + Base64.getEncoder().encodeToString(key)
+                                + "\n-----END PUBLIC KEY-----"
+                        : "{\"kty\":\"OKP\",\"crv\":\"Ed25519\",\"x\":\""
+                                + Base64URL.encode(Arrays.copyOfRange(key, 12, 44)) + "\"}");
+        start();
+        String header = Base64URL.encode("{\"alg\":\"" + algorithm + "\"}") + ".";
+        Signature signature = Signature.getInstance("Ed25519");
+        signature.initSign(pair.getPrivate());
+        signature.update((header + Base64URL.encode(VALID)).getBytes(StandardCharsets.UTF_8));
+        String signed = "." + Base64URL.encode(signature.sign());
+
+        assertThat(tokens.check(header + Base64URL.encode(VALID) + signed).name())
+                .isEqualTo("a");
+        assertRefused(header + Base64URL.encode(VALID.replace("writer", "admin")) + signed, INVALID_TOKEN);
+        assertThatThrownBy(() ->
+                        tokens.check(Base64URL.encode("{\"alg\":\"HS256\"}") + "." + Base64URL.encode(VALID) + signed))
+                .hasMessageContaining("not among ES256, ES384, ES512, Ed25519, EdDSA, PS256");
+    }
+
+    @Test
+    void shouldReadRsaKeysInPkcs1() throws Exception {
+        // In the encodings of Java, these keys follow a header of 24 and of 26 bytes.
+        byte[] open = first.toPublicKey().getEncoded();
+        byte[] secret = first.toPrivateKey().getEncoded();
+        String pem = "-----BEGIN RSA %1$s KEY-----\n%2$s\n-----END RSA %1$s KEY-----\n";
+
+        assertThat(KeySet.ofPublic(pem.formatted(
+                                "PUBLIC",
+                                Base64.getEncoder().encodeToString(Arrays.copyOfRange(open, 24, open.length))))
+                        .fitting(Optional.empty()))
+                .containsExactly(first.toPublicKey());
+        assertThat(KeySet.ofPrivate(pem.formatted(
+                                "PRIVATE",
+                                Base64.getEncoder().encodeToString(Arrays.copyOfRange(secret, 26, secret.length))))
+                        .fitting(Optional.empty()))
+                .map(key -> ((RSAPrivateKey) key).getPrivateExponent())
+                .containsExactly(first.toRSAPrivateKey().getPrivateExponent());
+    }
+
+    @Test
+    void shouldNameALongLivedTokenNearItsEndWhileItIsInUse(@TempDir Path folder) throws Exception {
+        start();
+        String claims = "{\"iss\":\"me\",\"sub\":\"%s\",\"iat\":%d,\"exp\":%d}";
+        Revocations revoked = Revocations.read(Files.writeString(folder.resolve("revoked"), "leaked"));
+        try (LogLines lines = new LogLines(EndingTokens.class)) {
+            for (int i = 0; i < 2; i++) {
+                tokens.check(signed(first, claims.formatted("ending", 1, 1_100_000)));
+                tokens.check(signed(first, claims.formatted("leaked", 1, 1_100_000)), revoked);
+                tokens.check(signed(first, claims.formatted("young", 900_000, 9_000_000)));
+                tokens.check(signed(first, claims.formatted("short-lived", 990_000, 1_000_100)));
+            }
+
+            assertThat(tokens.endingTokens(revoked)).isEqualTo(Map.of("ending", 100_000L));
+            assertThat(lines.all()).singleElement().asString().contains("The token of ending expires at 1970-01-13T");
+        }
+        time.setWallClock(1_000_000_000 + 27 * 3_600_000);
+        assertThat(tokens.endingTokens(revoked)).isEmpty();
     }
 
     @Test

@@ -33,6 +33,10 @@ class TokenClaimsTest {
             {"roles":["log-writer"]}                  |                     | false
             {"roles":[1,null,"log-writer"]}           | roles               | true
             {"roles":"log-writer"}                    | roles               | true
+            {"scope":"openid log-writer log-reader"}  | scope               | true
+            {"rights":"log-reader  log-writer"}       | rights              | true
+            {"roles":"former log-writer"}             | roles               | false
+            {"groups":["log-reader log-writer"]}      |                     | false
             {"roles":["log-reader"]}                  | roles               | false
             {"a":{"roles":["log-writer"]}}            | a.roles             | true
             {"a":{"roles":["log-writer"]}}            | a                   | false

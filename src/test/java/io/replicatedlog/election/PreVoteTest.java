@@ -164,7 +164,9 @@ class PreVoteTest {
 
         List.of(2, 3, 4).forEach(number -> other(number).grantsPreVote(hasNoLog(number)));
 
-        assertThat(preVote.describe()).contains("3 of 4 votes", "A new log begins once every member runs");
+        assertThat(preVote.describe())
+                .contains("3 of 4 votes", "A new log begins once every member runs")
+                .doesNotContain("recovery-answers");
     }
 
     /** The next election needs a higher epoch than any in which a member has voted. */

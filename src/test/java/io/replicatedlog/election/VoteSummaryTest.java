@@ -11,12 +11,30 @@ import static io.replicatedlog.election.SampleMembers.isIncomplete;
 import static io.replicatedlog.election.SampleMembers.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.identity.Members;
+import io.replicatedlog.protocol.Failure;
+import java.net.ConnectException;
+import java.util.List;
+import java.util.OptionalInt;
+import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.Test;
 
 /** Reasons of a candidate to wait, as operators see them. */
 class VoteSummaryTest {
 
     private final SampleCandidate candidate = candidate(3, holds(1, 5, 9));
+
+    @Test
+    void shouldNotAdviseARecoveryWhileAMissingMemberRuns() {
+        Members three =
+                Members.of(List.of(member(1).url(), member(2).url(), member(3).url()));
+        Voters voters = new Voters(member(1), three, false, false, OptionalInt.empty());
+        String wrongName = Failure.describe(new SSLHandshakeException("No name matching node2 found"));
+        String refused = Failure.describe(new ConnectException());
+
+        assertThat(voters.remedy(0, List.of(refused, refused))).contains("recovery-answers=0");
+        assertThat(voters.remedy(0, List.of(wrongName, refused))).isEmpty();
+    }
 
     @Test
     void shouldDescribeTheLastAnswerOfEachMissingMember() {

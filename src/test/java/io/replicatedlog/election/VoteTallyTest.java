@@ -198,7 +198,7 @@ class VoteTallyTest {
         SampleCandidate candidate = candidate(3, hasNoLog(1));
 
         candidate.waits("a new log needs the votes of all members; missing: http://node2:8080, http://node3:8080");
-        candidate.receives(hasNoLog(3)).waits("missing: http://node2:8080.");
+        candidate.receives(hasNoLog(3)).waits("missing: http://node2:8080");
         candidate.receives(hasNoLog(2));
 
         assertThat(candidate.wins())

@@ -16,9 +16,9 @@ class FailureTest {
 
     @Test
     void shouldDescribeTheRootCause() {
-        assertThat(describe(new ConnectException("Connection refused"))).isEqualTo("connection refused");
-        assertThat(describe(new SocketTimeoutException("Read timed out"))).isEqualTo("no answer in time");
-        assertThat(describe(new UnknownHostException("secondary1"))).isEqualTo("unknown host name");
+        assertThat(describe(new ConnectException("Connection refused"))).startsWith("connection refused (");
+        assertThat(describe(new SocketTimeoutException("Read timed out"))).startsWith("no answer in time (");
+        assertThat(describe(new UnknownHostException("secondary1"))).startsWith("unknown host (");
         assertThat(describe(new IOException("Broken pipe"))).isEqualTo("connection lost");
     }
 
@@ -43,7 +43,7 @@ class FailureTest {
     @Test
     void shouldDescribeTheRootCauseOfAnExceptionWithoutAMessage() {
         assertThat(describe(new OfAnotherPackageException(null, new ConnectException("Connection refused"))))
-                .isEqualTo("connection refused");
+                .startsWith("connection refused (");
     }
 
     /** An exception of a package that this one does not know. */
@@ -60,7 +60,7 @@ class FailureTest {
         assertThat(Failure.isTimeout(new TimeoutException("replicate"))).isTrue();
         assertThat(Failure.isTimeout(wrapped(new SocketTimeoutException()))).isTrue();
         assertThat(Failure.isTimeout(wrapped(new ConnectException()))).isFalse();
-        assertThat(Failure.describe(new TimeoutException("replicate"))).isEqualTo("no answer in time");
+        assertThat(Failure.describe(new TimeoutException("replicate"))).startsWith("no answer in time (");
     }
 
     private static String describe(Throwable root) {

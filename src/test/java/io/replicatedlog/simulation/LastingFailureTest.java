@@ -9,6 +9,8 @@ import io.replicatedlog.streams.UnloadableLibrary;
 import io.replicatedlog.tls.CertificateWatch;
 import io.replicatedlog.tls.TlsStores;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -153,7 +155,8 @@ class LastingFailureTest {
                 new Row(
                         "the certificate has expired",
                         "certificate expired",
-                        cluster -> watchCertificate(cluster, () -> new TlsStores.Ends(Instant.EPOCH, Instant.EPOCH))));
+                        cluster -> watchCertificate(
+                                cluster, () -> new TlsStores.Ends(Instant.EPOCH, Instant.EPOCH, List.of()))));
     }
 
     @ParameterizedTest
@@ -202,8 +205,8 @@ class LastingFailureTest {
     }
 
     private static void watchCertificate(MeteredCluster cluster, Supplier<TlsStores.Ends> keyStore) {
-        CertificateWatch watch =
-                new CertificateWatch(keyStore, () -> Instant.ofEpochMilli(cluster.primary.machine.wallClockMs()));
+        CertificateWatch watch = new CertificateWatch(
+                keyStore, Optional.empty(), () -> Instant.ofEpochMilli(cluster.primary.machine.wallClockMs()));
         cluster.whileFailing(CertificateWatch.PERIOD_MS, watch::check);
     }
 }

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.settings.ConfigurationException;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -14,9 +17,12 @@ class CertificateWatchTest {
     private static final Instant END = Instant.parse("2030-02-01T00:00:00Z");
 
     private Instant now;
+    private List<String> hosts = List.of("localhost", "N1.log.example");
     private Supplier<Instant> stored = () -> END;
-    private final CertificateWatch watch =
-            new CertificateWatch(() -> new TlsStores.Ends(stored.get(), stored.get()), () -> now);
+    private final CertificateWatch watch = new CertificateWatch(
+            () -> new TlsStores.Ends(stored.get(), stored.get(), hosts),
+            Optional.of(URI.create("https://n1.log.example:8443")),
+            () -> now);
 
     @Test
     void shouldWarnDailyFromTwoWeeksBeforeTheEndUntilTheRenewal() {
@@ -55,6 +61,21 @@ class CertificateWatchTest {
         }
     }
 
+    @Test
+    void shouldWarnOfARenewalWithoutTheHostOfTheNode() {
+        try (LogLines lines = new LogLines(CertificateWatch.class)) {
+            hosts = List.of("*.log.example");
+            checkHoursBeforeTheEnd(1_000);
+            hosts = List.of("n2.log.example", "*.example");
+            checkHoursBeforeTheEnd(999);
+
+            assertThat(lines.all())
+                    .singleElement()
+                    .asString()
+                    .contains("[n2.log.example, *.example], not for n1.log.example");
+        }
+    }
+
     private void checkHoursBeforeTheEnd(int hours) {
         now = END.minus(Duration.ofHours(hours));
         watch.check();
@@ -64,8 +85,8 @@ class CertificateWatchTest {
     @Test
     void shouldCountAsExpiredOnlyAfterItsOwnCertificate() {
         now = Instant.EPOCH;
-        TlsStores.Ends ends = new TlsStores.Ends(now.plusSeconds(1), now.minusSeconds(1));
-        CertificateWatch chain = new CertificateWatch(() -> ends, () -> now);
+        TlsStores.Ends ends = new TlsStores.Ends(now.plusSeconds(1), now.minusSeconds(1), hosts);
+        CertificateWatch chain = new CertificateWatch(() -> ends, Optional.empty(), () -> now);
         chain.check();
         assertThat(chain.remainingSeconds()).isNegative();
         assertThat(chain.hasExpired()).isFalse();

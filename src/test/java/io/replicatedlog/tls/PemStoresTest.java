@@ -110,6 +110,28 @@ class PemStoresTest {
         assertThat(store("trust.p12").size()).isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"old.crt new.crt", "new.crt old.crt"})
+    void shouldServeTheIntermediateWhoseKeyHasSigned(String order) throws Exception {
+        sh("for n in old new; do ec >$n.key; issue middle $n.key >$n.crt; done");
+        sh("openssl req -x509 -key tls.key -subj /CN=node -CA new.crt -CAkey new.key >tls.crt; cat " + order
+                + " >>tls.crt");
+
+        assertThat(served()).containsExactly("CN=node", "CN=middle");
+    }
+
+    /** Another authority has signed the same intermediate, for a longer time. */
+    @Test
+    void shouldServeTheFirstOfTwoValidIntermediates() throws Exception {
+        sh(
+                "ec >m.key; issue middle m.key >m.crt; ec >next.key; openssl req -x509 -key next.key -subj /CN=next >next.crt");
+        sh("openssl req -x509 -key m.key -subj /CN=middle -days 999 -CA next.crt -CAkey next.key >cross.crt");
+        sh(
+                "openssl req -x509 -key tls.key -subj /CN=node -CA m.crt -CAkey m.key >tls.crt; cat m.crt cross.crt next.crt ca.crt >>tls.crt");
+
+        assertThat(served()).containsExactly("CN=node", "CN=middle", "CN=ca");
+    }
+
     /** As Kubernetes updates a Secret: the links of the files stay, and a link to their directory changes. */
     @Test
     void shouldFollowEachSwapOfALinkWhateverTheTimesAre() throws Exception {

@@ -164,7 +164,7 @@ class ClusterState {
                 boxed(status.remainingSeconds()),
                 status.progress().state().name(),
                 status.progress().failures(),
-                status.progress().lastError(),
+                status.lastMiss().orElse(status.progress().lastError()),
                 Optional.of(rules.differences(status.member()))
                         .filter(kinds -> !kinds.isEmpty())
                         .orElse(null));

@@ -114,7 +114,8 @@ class PackagedClientsIT {
         node.terminate();
         assertThat(node.awaitStatus()).isZero();
         pay(ORDERS, ORDERS + 1);
-        soon().untilAsserted(() -> assertThat(events(ORDERS)).map(event -> event.by()).containsExactly("shop", "python"));
+        soon().untilAsserted(() ->
+                assertThat(events(ORDERS)).map(event -> event.by()).containsExactly("shop", "python"));
     }
 
     @ParameterizedTest
@@ -167,7 +168,7 @@ class PackagedClientsIT {
     @ValueSource(strings = {"python", "node"})
     void shouldNameAnUnknownAuthorityAtOnce(String language) throws IOException {
         assertThat(service(language, "blind").with("REPLICATEDLOG_CACERT", "").output(1))
-                .contains("its certificate is refused", "REPLICATEDLOG_CACERT");
+                .contains("unknown authority", "REPLICATEDLOG_CACERT");
     }
 
     /** A program that consumes must still run when its time is over. */

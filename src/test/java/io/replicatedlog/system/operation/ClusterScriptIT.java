@@ -13,8 +13,10 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,6 +153,33 @@ class ClusterScriptIT {
         }
     }
 
+    /** The manual lists the files of a node. */
+    @Test
+    void shouldWipeAllFilesOfAConfiguredDirectoryAndNoOthers() throws Exception {
+        Path data =
+                Files.createDirectories(elsewhere.resolve("data/stream-index")).getParent();
+        Files.writeString(Files.createDirectories(FILES.resolve("node1")).resolve("data-directory"), data.toString());
+        String table = Files.readString(Path.of("docs/architecture.md"))
+                .replaceAll("(?s).*in the data directory \\| content|\n\n.*", "");
+        List<String> names = table.lines()
+                .filter(row -> row.startsWith("| `"))
+                .flatMap(row ->
+                        Stream.of(row.split("\\|")[1].replaceAll("[` ]", "").split(",")))
+                .map(name -> name.replace("cut-…", "cut-1-of-epoch-1")
+                        .replace("…", "0".repeat(20))
+                        .replace("/", "/CURRENT"))
+                .toList();
+        assertThat(names).contains("erased", "stream-index/CURRENT");
+        for (String name : names) {
+            Files.createFile(data.resolve(name));
+        }
+        Files.createFile(data.resolve("notes.txt"));
+
+        assertThat(run("wipe").output()).contains("All data is deleted");
+
+        assertThat(data.toFile().list()).containsExactly("notes.txt");
+    }
+
     @Test
     void shouldReportWhyANodeDoesNotStart() throws Exception {
         Run up = run(Map.of("REPLICATEDLOG_QUORUM", "9"), "up", "0");
@@ -192,6 +221,8 @@ class ClusterScriptIT {
                     peers etcd,      peers takes no arguments
                     torture,         torture takes minutes
                     torture 1 2 3,   torture takes minutes
+                    systemd now,     systemd takes no arguments
+                    kubernetes fly,  kubernetes has no step
                     soak 5,          soak takes minutes
                     up,              there is no command "up"
                     """)

@@ -116,6 +116,9 @@ class MetricsIT {
         }
 
         assertThat(names).isNotEmpty();
+        // RightsIT sees the first metric, and ./lab systemd the others.
+        names.removeIf(name ->
+                name.equals("replicatedlog_token_remaining_seconds") || name.startsWith("replicatedlog_evidence_"));
         assertThat(names)
                 .allMatch(name -> metrics.names().contains(name)
                         || List.of("_bucket", "_sum", "_count").stream()

@@ -70,7 +70,7 @@ class SecureManualIT {
         cook(
                 "ls prod/*/data/identity | wc -l; grep -h CWWKO0219I .replicated-log/*/*/logs/messages.log | grep -vc ssl || :",
                 "3\n0");
-        cook("grep -hE 'ERROR|CWPKI....[EW]' localhost-*.log | grep -v CWWKO0801E || :", "");
+        cook("grep -hE 'ERROR|CWPKI....[EW]' localhost-*.log || :", "");
     }
 
     /** The machines of that page do not exist, so its commands use the running nodes after the first step. */
@@ -100,6 +100,11 @@ class SecureManualIT {
     @Test
     void shouldNotRunAnOpenNodeForAWrongDirectory() throws Exception {
         cook("replicated-log --config bin || echo $?", "Node stops, …bin/node.env does not exist…\n78");
+    }
+
+    @Test
+    void shouldTakeAWrongOptionOfJavaForAWrongSetting() throws Exception {
+        cook("JVM_ARGS=-Xmx1gb replicated-log || echo $?", "…Node stops, …Java refuses JVM_ARGS…-Xmx1gb…\n78");
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
@@ -52,7 +54,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
     private static final String JSON = "application/json";
     private static final String LINES = "application/x-ndjson";
     private static final List<String> TWO = List.of("Zoë", "€");
-    private static final String TELEMETRY = "liberty";
+    private static final String TELEMETRY = "otel";
     private static final String STRANGER = "00000000-0000-0001-0000-000000000001";
 
     /** Long enough for the node to find no more bytes. */
@@ -121,15 +123,22 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
                         "REPLICATEDLOG_TESTING_API_ENABLED", "true",
                         "REPLICATEDLOG_INGEST_INVALID", "keep",
                         "TELEMETRY", "on",
-                        "OTEL_SDK_DISABLED", "false",
                         "OTEL_TRACES_EXPORTER", "none",
                         "OTEL_METRICS_EXPORTER", "none",
-                        "OTEL_LOGS_EXPORTER", "otlp"));
-        other.configure(Map.of(
-                "OTEL_SERVICE_NAME", "other-node",
-                "OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf",
-                "OTEL_EXPORTER_OTLP_COMPRESSION", "gzip",
-                "OTEL_EXPORTER_OTLP_ENDPOINT", cluster.secondary(1).url() + "/api/v1/ingest/" + TELEMETRY));
+                        "OTEL_SERVICE_NAME", "other-node",
+                        "OTEL_EXPORTER_OTLP_COMPRESSION", "gzip"));
+        // The variables of the manual, for the SDK of Java. The cluster has no TLS, but the SDK reads the file.
+        Path authority = new KeyStores(
+                        Path.of("target/system-tests/bodies-files").toAbsolutePath())
+                .directory()
+                .resolve("authority.pem");
+        other.configure(Files.readAllLines(Path.of("docs/collect-events.md")).stream()
+                .filter(line -> line.startsWith("OTEL_"))
+                .map(line -> line.replace(
+                                "https://n1:8443", cluster.secondary(1).url())
+                        .replace("/etc/replicated-log/ca.pem", authority.toString())
+                        .split("=", 2))
+                .collect(Collectors.toMap(variable -> variable[0], variable -> variable[1])));
         other.launch().awaitReady();
         await().atMost(Duration.ofSeconds(60)).until(other::leads);
     }

@@ -293,7 +293,7 @@ class AnyLanguageIT {
     }
 
     private Program as(String name, Program program, String... roles) {
-        return program.with("REPLICATEDLOG_URL", urls)
+        return program.with("REPLICATEDLOG_URL", urls.replace(",", "/,") + "/")
                 .with(
                         "REPLICATEDLOG_CACERT",
                         cluster.stores.directory().resolve("authority.pem").toString())

@@ -80,7 +80,7 @@ class ArchiveIT {
             append("audit-1", "not archived");
 
             bucket.create("logs");
-            rclone(bucket, "copy", "--immutable", "--exclude", ".*", "archive", "s3:logs/archive");
+            rclone(bucket, "copy", "--immutable", "--checksum", "--exclude", ".*", "archive", "s3:logs/archive");
             assertThat(run(ADMIN, "trim --archived archive --keep 0s"))
                     .endsWith("The log starts at offset " + archived + "\n");
             destroyTheLog();
@@ -108,10 +108,11 @@ class ArchiveIT {
         try (Bucket bucket = new Bucket(folder)) {
             bucket.create("logs");
             rclone(bucket, "backend versioning s3:logs Enabled".split(" "));
-            rclone(bucket, "copy", "archive", "s3:logs/archive-1");
-            rclone(bucket, "copy", "archive", "s3:logs/archive-10");
+            rclone(bucket, "copy", "archive", "s3:logs/20260301T020000Z");
+            rclone(bucket, "copy", "archive", "s3:logs/20260301T020000Z0");
             List<String> manual = Files.readAllLines(Path.of("docs/archive.md")).stream()
-                    .filter(line -> line.matches(" *rclone .* s3:logs/archive-1/( +#.*)?") && !line.contains("copy"))
+                    .filter(line ->
+                            line.matches(" *rclone .* s3:logs/20260301T020000Z/( +#.*)?") && !line.contains("copy"))
                     .map(line -> line.replaceAll("^ *rclone | +#.*", ""))
                     .toList();
             assertThat(manual).hasSize(3);
@@ -121,7 +122,7 @@ class ArchiveIT {
             rclone(bucket, manual.get(1).split(" "));
 
             assertThat(rclone(bucket, manual.get(2).split(" "))).doesNotContain(".part");
-            assertThat(rclone(bucket, "ls", "s3:logs/archive-10/")).contains(".part");
+            assertThat(rclone(bucket, "ls", "s3:logs/20260301T020000Z0/")).contains(".part");
         }
     }
 

@@ -11,6 +11,7 @@ import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
+import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -300,6 +302,33 @@ class RightsIT {
                 .singleElement()
                 .asString()
                 .startsWith("Bearer");
+    }
+
+    @Test
+    void shouldForwardTheAppendOfAPersonInHundredsOfGroups() {
+        String[] groups = IntStream.range(0, 420)
+                .mapToObj(number ->
+                        number == 0 ? "log-writer" : "a-group-with-a-name-as-long-as-directories-have-" + number)
+                .toArray(String[]::new);
+        assertThat(cluster.tokens.named("many", groups).length()).isBetween(30_000, 32_000);
+
+        assertThat(as(secondary, "many", groups)
+                        .append("groups", "hello", 2, 5_000)
+                        .status())
+                .isEqualTo(200);
+    }
+
+    @Test
+    void shouldNameATokenNearItsEndInTheMetrics() {
+        String token = cluster.tokens.of("log-reader", Tokens.ISSUER, Duration.ofDays(-87), Duration.ofDays(3));
+
+        assertThat(secondary.admin().with(token).get("/api/v1/cluster").status())
+                .isEqualTo(200);
+
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(
+                                secondary.admin().get("/metrics").body())
+                        .containsPattern("replicatedlog_token_remaining_seconds\\{.*name=\"alice\".*} 259[01]\\d\\d"));
     }
 
     @Test

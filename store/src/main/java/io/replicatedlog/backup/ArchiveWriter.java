@@ -2,11 +2,11 @@ package io.replicatedlog.backup;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.disk.PosixFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,9 +57,9 @@ final class ArchiveWriter implements Closeable {
         if (Files.exists(directory) && !Files.isDirectory(directory)) {
             throw new IOException(directory + " is not a directory");
         }
-        OwnerOnly.createDirectory(directory);
+        PosixFiles.createPrivateDirectory(directory);
         requireArchiveOrEmpty();
-        lock = FileChannel.open(directory.resolve(LOCK), Set.of(CREATE, WRITE), OwnerOnly.file(directory));
+        lock = FileChannel.open(directory.resolve(LOCK), Set.of(CREATE, WRITE), PosixFiles.ownerOnly(directory));
         try {
             FileTail.lock(lock, directory);
             found = Archive.find(directory);
@@ -173,7 +173,7 @@ final class ArchiveWriter implements Closeable {
     private FileChannel create() throws IOException {
         Path file = directory.resolve(INCOMPLETE);
         Files.deleteIfExists(file);
-        return FileChannel.open(file, Set.of(CREATE_NEW, WRITE), OwnerOnly.file(file));
+        return FileChannel.open(file, Set.of(CREATE_NEW, WRITE), PosixFiles.ownerOnly(file));
     }
 
     private void write(ByteBuffer bytes, FileChannel to) throws IOException {
@@ -201,9 +201,7 @@ final class ArchiveWriter implements Closeable {
     private void publish(FileChannel incomplete, Path name) throws IOException {
         incomplete.force(true);
         Files.move(directory.resolve(INCOMPLETE), name);
-        try (FileChannel folder = FileChannel.open(directory, READ)) {
-            folder.force(true);
-        }
+        PosixFiles.forceDirectory(directory);
     }
 
     /** Discards the unfinished part. */
@@ -214,6 +212,7 @@ final class ArchiveWriter implements Closeable {
                 out.close();
             }
             Files.deleteIfExists(directory.resolve(INCOMPLETE));
+            PosixFiles.giveFilesToOwnerOf(directory);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -25,6 +26,9 @@ import javax.net.ssl.SSLContext;
  */
 public record BackupSource(
         URI url, Optional<String> token, Optional<SSLContext> tls, boolean isConfirmed, Duration timeout) {
+
+    /** The places where a command takes the trusted authorities. */
+    public static final String AUTHORITIES = "--cacert or REPLICATEDLOG_CACERT";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -124,7 +128,8 @@ public record BackupSource(
         try {
             return call.get();
         } catch (IOException e) {
-            throw new IOException(url + " does not answer: " + e.getMessage(), e);
+            String why = ConnectionFault.describe(e, AUTHORITIES).orElseGet(e::getMessage);
+            throw new IOException(url + " does not answer: " + why, e);
         }
     }
 

@@ -1,9 +1,9 @@
 package io.replicatedlog.backup;
 
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.replicatedlog.log.disk.PosixFiles;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ final class FileTail extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (out == null) {
             isNew = Files.notExists(file);
-            out = FileChannel.open(file, Set.of(CREATE, WRITE), OwnerOnly.file(file));
+            out = FileChannel.open(file, Set.of(CREATE, WRITE), PosixFiles.ownerOnly(file));
             lock(out, file);
             if (out.size() != size) {
                 throw new IOException("Another process has written to " + file + " meanwhile; it is left as it is");
@@ -91,9 +91,7 @@ final class FileTail extends OutputStream {
         }
         out.force(true);
         if (isNew) {
-            try (FileChannel folder = FileChannel.open(file.toAbsolutePath().getParent(), READ)) {
-                folder.force(true);
-            }
+            PosixFiles.forceDirectory(file.toAbsolutePath().getParent());
             isNew = false;
         }
     }

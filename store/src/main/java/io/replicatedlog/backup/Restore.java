@@ -8,6 +8,7 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.disk.PosixFiles;
 import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,9 +106,9 @@ public final class Restore {
     }
 
     private static Content run(Path directory, Consumer<Records> progress, Source source) throws IOException {
-        OwnerOnly.createDirectory(directory);
+        PosixFiles.createPrivateDirectory(directory);
         requireEmpty(directory); // before the lock, which is a new file
-        try (Disk disk = new OwnFiles(new DirectoryDisk(directory, OwnerOnly.file(directory)))) {
+        try (Disk disk = new OwnFiles(new DirectoryDisk(directory, PosixFiles.ownerOnly(directory)))) {
             requireEmpty(directory);
             try {
                 return fill(disk, progress, source);
@@ -115,6 +116,8 @@ public final class Restore {
                 throw delete(disk, new IOException(e.getMessage(), e));
             } catch (IOException e) {
                 throw delete(disk, e);
+            } finally {
+                PosixFiles.giveFilesToOwnerOf(directory);
             }
         }
     }

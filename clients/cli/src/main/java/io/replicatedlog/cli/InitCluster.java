@@ -84,13 +84,21 @@ final class InitCluster implements Callable<Integer> {
 
     private List<String> add(ClusterFiles files) throws IOException, GeneralSecurityException {
         NodeAddress node = parsed(List.of(added), NodeAddress::parse).get(0);
-        Path model = files.add(node);
-        return List.of(
-                "Made " + directory.resolve(node.directory()) + ", with the secret and the revoked tokens of " + model
-                        + ".",
-                "Copy it to its machine, start the node there, and make it a member:",
-                start(node),
-                "  replicated-log members add " + quoted(node.url()));
+        ClusterFiles.Added made = files.add(node);
+        List<String> report = new ArrayList<>();
+        report.add("Made " + directory.resolve(node.directory()) + ", with the secret and the revoked tokens of "
+                + made.model() + ".");
+        if (!made.copied().isEmpty()) {
+            report.add("Also copied: " + String.join(", ", made.copied()) + ".");
+        }
+        if (!made.left().isEmpty()) {
+            report.add("Not copied, because they hold for one node: " + String.join(", ", made.left()) + ".");
+        }
+        report.add(
+                "Copy it to its machine, give it the other nodes' variables (such as /etc/replicated-log.env), start it, and make it a member:");
+        report.add(start(node));
+        report.add("  replicated-log members add " + quoted(node.url()));
+        return report;
     }
 
     private List<String> renew(ClusterFiles files) throws IOException, GeneralSecurityException {

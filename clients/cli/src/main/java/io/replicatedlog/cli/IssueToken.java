@@ -30,7 +30,7 @@ final class IssueToken implements Callable<Integer> {
 
     private static final int MAX_NAME_BYTES = 256;
 
-    /** A node accepts a header of 16 KiB. */
+    /** A node of a release before 0.5.0 accepts a header of 16 KiB. */
     private static final int MAX_TOKEN_CHARS = 16_000;
 
     /** The characters that a node refuses, and the sign of bytes that Java could not decode. */

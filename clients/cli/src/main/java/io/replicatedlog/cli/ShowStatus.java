@@ -166,7 +166,8 @@ final class ShowStatus implements Callable<Integer> {
                             "-",
                             "-",
                             "-",
-                            states.version(url).orElse("-")));
+                            states.version(url).orElse("-"),
+                            states.silence(url)));
         }
         return table;
     }

@@ -493,7 +493,7 @@ class EndOfCommandTest {
             Result result = box.run(row.line() + " --timeout 1", oneLine());
 
             assertFailure(result, row.command().equals("audit verify") ? 3 : 1, "");
-            assertThat(result.out() + result.err()).containsPattern("Timed out|time-out");
+            assertThat(result.out() + result.err()).containsPattern("Timed out|time-out|no answer in time");
         }
     }
 
@@ -733,7 +733,7 @@ class EndOfCommandTest {
             }
         };
         try {
-            assertFailure(box.run("backup - --timeout 2", oneLine()), 1, "Read timed out");
+            assertFailure(box.run("backup - --timeout 2", oneLine()), 1, "no answer in time");
         } finally {
             released.complete(null);
         }

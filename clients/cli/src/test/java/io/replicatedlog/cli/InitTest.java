@@ -112,6 +112,34 @@ class InitTest {
     }
 
     @Test
+    void shouldGiveAnAddedNodeTheChangedSettingsWithTheirFiles() throws Exception {
+        box.init();
+        box.write("prod/n1/issuer.json", "keys");
+        box.write("prod/n1/revoked", "billing");
+        box.write("prod/n1/node.env", text("prod/n1/node.env") + """
+                MP_JWT_VERIFY_ISSUER=https://issuer.example
+                MP_JWT_VERIFY_PUBLICKEY_LOCATION=issuer.json
+                REPLICATEDLOG_EXPIRE="audit-*=7y"
+                REPLICATEDLOG_RECOVERY_ANSWERS=0
+                REPLICATEDLOG_REVOKED_FILE=./revoked
+                """);
+
+        Result result = run("init @prod --add https://n4:8444");
+
+        assertThat(NodeSettings.read(folder.resolve("prod/n4-8444")))
+                .containsEntry("MP_JWT_VERIFY_ISSUER", "https://issuer.example")
+                .containsEntry("REPLICATEDLOG_EXPIRE", "audit-*=7y")
+                .containsEntry("HTTPS_PORT", "8444")
+                .doesNotContainKey("REPLICATEDLOG_RECOVERY_ANSWERS");
+        assertThat(text("prod/n4-8444/revoked")).isEqualTo("billing");
+        assertThat(text("prod/n4-8444/issuer.json")).isEqualTo("keys");
+        assertThat(result.out())
+                .contains(
+                        "Also copied: MP_JWT_VERIFY_ISSUER, MP_JWT_VERIFY_PUBLICKEY_LOCATION, REPLICATEDLOG_REVOKED_FILE, REPLICATEDLOG_EXPIRE.",
+                        "for one node: REPLICATEDLOG_RECOVERY_ANSWERS.");
+    }
+
+    @Test
     void shouldPrintATokenWithItsRolesAndSayItsId() throws Exception {
         box.init();
 

@@ -322,7 +322,7 @@ class ProgramTest {
             throw new IllegalStateException("closes the connection, as a port with TLS does");
         };
 
-        assertFailure(run("status"), "a node with TLS needs https://");
+        assertFailure(run("status"), "a port with TLS needs https://");
     }
 
     @Test

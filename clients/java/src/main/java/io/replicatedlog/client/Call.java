@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
@@ -116,11 +115,14 @@ final class Call {
     /** @return an answer with status 200; completes exceptionally with a {@link LogException} */
     CompletableFuture<Reply> send() {
         request = shared == null ? source.get() : null;
-        Runnable cancelTimeout =
-                nodes.time().after(Math.max(0, deadlineMs - startedMs), () -> abort(Reason.NODES, "Timed out"));
+        Runnable cancelTimeout = nodes.time().after(Math.max(0, deadlineMs - startedMs), this::timeOut);
         result.whenComplete((reply, failure) -> cancelTimeout.run());
         startAttempt();
         return result;
+    }
+
+    private void timeOut() {
+        abort(Reason.NODES, lastFailures().isPresent() ? "Timed out" : "Timed out; " + NoAnswer.TIME_OUT);
     }
 
     /** Fails the call, and cancels the pending attempt. */
@@ -219,9 +221,7 @@ final class Call {
 
     private void handleFailure(int node, Throwable thrown, long tookMs, boolean mayHaveBeenStored) {
         Throwable failure = unwrap(thrown);
-        String why = failure instanceof CancellationException
-                ? "no answer within " + tookMs + " ms"
-                : NoAnswer.cause(failure);
+        String why = failure instanceof CancellationException ? NoAnswer.TIME_OUT : NoAnswer.cause(failure);
         hasLostNode = true;
         silences += failure instanceof CancellationException ? 1 : 0;
         nodes.route().failed(node, nodes.time().nowMs(), 0, tookMs);
@@ -229,7 +229,7 @@ final class Call {
     }
 
     static Throwable unwrap(Throwable thrown) {
-        return thrown instanceof CompletionException ? thrown.getCause() : thrown;
+        return NoAnswer.unwrap(thrown);
     }
 
     private static boolean isSent(Throwable failure) {

@@ -296,7 +296,7 @@ class CallTest {
         assertThat(call.failure()).isEmpty();
 
         nodes.advance(ScriptedNodes.ANSWER_TIMEOUT_MS + 1);
-        assertThat(call.failure().orElseThrow()).contains("no answer within 5000 ms");
+        assertThat(call.failure().orElseThrow()).contains("no answer in time");
 
         while (!answer.isDone()) {
             nodes.awaitNext().stored(0);

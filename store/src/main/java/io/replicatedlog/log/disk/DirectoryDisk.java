@@ -165,11 +165,7 @@ public final class DirectoryDisk implements Disk {
     }
 
     private static void forceDirectory(Path directory) throws IOException {
-        explained(directory, () -> {
-            try (FileChannel entries = FileChannel.open(directory, READ)) {
-                entries.force(true);
-            }
-        });
+        explained(directory, () -> PosixFiles.forceDirectory(directory));
     }
 
     /**

@@ -1,8 +1,8 @@
 package io.replicatedlog.cli.audit;
 
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.replicatedlog.log.disk.PosixFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -25,11 +25,12 @@ class FileSteps {
         Files.createDirectories(directory);
     }
 
-    /** Makes the content of a file durable, or the names in a directory. Only POSIX systems can open a directory. */
+    /** Makes the content of a file durable, or the names in a directory. */
     void force(Path path) throws IOException {
-        boolean isDirectory = Files.isDirectory(path);
-        if (!isDirectory || isPosix(path)) {
-            try (FileChannel channel = FileChannel.open(path, isDirectory ? READ : WRITE)) {
+        if (Files.isDirectory(path)) {
+            PosixFiles.forceDirectory(path);
+        } else {
+            try (FileChannel channel = FileChannel.open(path, WRITE)) {
                 channel.force(true);
             }
         }
@@ -37,10 +38,6 @@ class FileSteps {
 
     void delete(Path path) throws IOException {
         Files.deleteIfExists(path);
-    }
-
-    static boolean isPosix(Path path) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
     /** Adds the file to a failure that does not name one, such as a full disk. */

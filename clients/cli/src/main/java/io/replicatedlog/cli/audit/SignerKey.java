@@ -2,10 +2,10 @@ package io.replicatedlog.cli.audit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.log.disk.PosixFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -55,7 +55,7 @@ public final class SignerKey {
         if (!parts.matches()) {
             throw new EvidenceException(file + " is not a private key of audit init");
         }
-        if (FileSteps.isPosix(file)
+        if (PosixFiles.isPosix(file)
                 && Files.isRegularFile(file)
                 && !PosixFilePermissions.toString(Files.getPosixFilePermissions(file))
                         .endsWith("------")) {
@@ -70,13 +70,9 @@ public final class SignerKey {
 
     /** Creates a durable file that only its owner can read, or no file. */
     void save(Path file) throws IOException {
-        FileAttribute<?>[] ownerOnly = FileSteps.isPosix(file)
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))
-                }
-                : new FileAttribute<?>[0];
+
         String text = PREFIX + verifier.label() + "+" + VerifierKey.encode(seed) + "\n";
-        Files.createFile(file, ownerOnly);
+        Files.createFile(file, PosixFiles.ownerOnly(file));
         try {
             FileSteps steps = new FileSteps();
             steps.write(file, text.getBytes(UTF_8));

@@ -1,6 +1,8 @@
 package io.replicatedlog.cli.calls;
 
+import io.replicatedlog.backup.BackupSource;
 import io.replicatedlog.backup.ProgressLines;
+import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
@@ -15,10 +17,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -28,12 +27,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 
 /** Requests about the cluster that the Java client does not have. */
 public final class AdminCalls {
@@ -293,22 +290,7 @@ public final class AdminCalls {
     }
 
     private static String silence(Throwable failure) {
-        Throwable cause = CommandFailure.unwrap(failure);
-        if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
-            return "time-out";
-        }
-        if (cause instanceof UnknownHostException) {
-            return "cannot connect: unknown host";
-        }
-        if (cause instanceof ConnectException || cause instanceof NoRouteToHostException) {
-            return "cannot connect";
-        }
-        if (cause instanceof SSLException && String.valueOf(cause.getMessage()).contains("PKIX path building failed")) {
-            return "its certificate is from an unknown authority (see --cacert)";
-        }
-        if (String.valueOf(cause.getMessage()).equals("Unexpected end of file from server")) {
-            return "it closed the connection without an answer; a node with TLS needs https://";
-        }
-        return CommandFailure.explain(cause) + (cause instanceof SSLException ? " (see --cacert)" : "");
+        return ConnectionFault.describe(failure, BackupSource.AUTHORITIES)
+                .orElseGet(() -> CommandFailure.explain(failure));
     }
 }

@@ -38,6 +38,9 @@ public final class Connection {
 
     private static final int TIMEOUT_SECONDS = 30;
 
+    /** A node answers a longer header with an empty 400. */
+    private static final int MAX_TOKEN_CHARS = 32_760;
+
     private final Shell shell;
     private final Map<Path, byte[]> pipes = new HashMap<>();
 
@@ -129,6 +132,10 @@ public final class Connection {
         if (!token.matches("\\p{Graph}+")) {
             throw new CommandFailure(
                     "The token is empty, or contains a space, a line break or a character outside of ASCII");
+        }
+        if (token.length() > MAX_TOKEN_CHARS) {
+            throw new CommandFailure("The token has " + token.length() + " characters, and a node accepts "
+                    + MAX_TOKEN_CHARS + "; let the issuer leave out the groups that are no roles of the log");
         }
         return token;
     }

@@ -19,6 +19,9 @@ public final class NodeStates {
     /** By the node's own URL. */
     private final Map<String, Answer> states = new ConcurrentHashMap<>();
 
+    /** Why a given URL has not answered. */
+    private final Map<String, String> silences = new ConcurrentHashMap<>();
+
     /** The URLs by which the members and the learners know each other. */
     public static List<String> nodesOf(JsonObject state) {
         return Stream.concat(texts(state, "members").stream(), texts(state, "learners").stream())
@@ -44,6 +47,9 @@ public final class NodeStates {
                         .filter(url -> schemes.stream().anyMatch(url::startsWith))
                         .map(url -> calls.get(url, AdminCalls.CLUSTER).thenAccept(state -> {
                             add(state);
+                            if (state.status() == 0 && given.contains(url)) {
+                                silences.put(url, state.cause().replace(url + " does not answer: ", ""));
+                            }
                             if (states.keySet().containsAll(nodes)) {
                                 done.complete(null);
                             }
@@ -62,6 +68,11 @@ public final class NodeStates {
     /** Empty if the node has not answered. Releases before 0.4.0 do not name their version. */
     public Optional<String> version(String url) {
         return Optional.ofNullable(states.get(url)).map(state -> state.body().getString("version", "<0.4.0"));
+    }
+
+    /** Empty text if the node has answered, or if its URL was not given: such a URL may be unreachable from here. */
+    public String silence(String url) {
+        return silences.getOrDefault(url, "");
     }
 
     /** Returns whether any node that has answered protects streams. */

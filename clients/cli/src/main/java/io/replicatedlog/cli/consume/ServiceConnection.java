@@ -2,6 +2,7 @@ package io.replicatedlog.cli.consume;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -102,7 +102,7 @@ final class ServiceConnection implements AutoCloseable {
 
     /** @throws HandlerUnavailableException if no address of the host accepts a connection */
     static ServiceConnection open(ServiceUrl url, SSLSocketFactory tls, Duration limit) {
-        String why = "unknown host";
+        String why = cause(new UnknownHostException(url.host()));
         for (InetAddress address : addresses(url)) {
             ServiceConnection connection = null;
             try {
@@ -111,7 +111,7 @@ final class ServiceConnection implements AutoCloseable {
                 return connection;
             } catch (IOException e) {
                 Optional.ofNullable(connection).ifPresent(ServiceConnection::close);
-                why = e instanceof SSLException ? "TLS fails (see --post-cacert): " + e.getMessage() : cause(e);
+                why = cause(e);
             }
         }
         throw new HandlerUnavailableException("cannot connect to " + url.authority() + ": " + why);
@@ -126,7 +126,9 @@ final class ServiceConnection implements AutoCloseable {
     }
 
     static String cause(IOException failure) {
-        return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+        return ConnectionFault.describe(failure, "--post-cacert")
+                .orElseGet(
+                        () -> failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage());
     }
 
     private void connect(InetAddress address, ServiceUrl url, SSLSocketFactory tls, int limitMs) throws IOException {

@@ -67,8 +67,8 @@ public final class DevelopmentNode implements AutoCloseable {
      * @return its URL; empty if the node was closed before
      */
     public Optional<String> start(String host, int port) throws IOException, InterruptedException {
-        if (!Files.isExecutable(Path.of("/bin/sh"))) {
-            throw new IOException("A node needs Linux or macOS; on Windows, run its image or use WSL");
+        if (!NodeProcess.hasShell()) {
+            throw new IOException(NodeProcess.NO_SHELL);
         }
         InetAddress address = InetAddress.getByName(host);
         String reachable = address.isAnyLocalAddress() ? "127.0.0.1" : address.getHostAddress();

@@ -5,11 +5,13 @@ import io.replicatedlog.backup.FileNames;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.net.URISyntaxException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,6 +20,11 @@ import java.util.stream.Stream;
  * its heap, its agent and its environment are fixed before Java starts.
  */
 public final class NodeProcess {
+
+    static final String NO_SHELL = "A node needs Linux or macOS; on Windows, run its image or use WSL";
+
+    private static final long OUTPUT_MS = 2_000;
+    private static final long CHECK_SECONDS = 20;
 
     /** As the node itself reports a directory that it cannot use. */
     private static final int UNUSABLE_STORAGE = 74;
@@ -42,6 +49,9 @@ public final class NodeProcess {
     /** Guarded by this; empty if the operator has chosen the server's directory, which is then cleaned at each start. */
     private Optional<ServerCaches> caches = Optional.empty();
 
+    /** Guarded by this. Copies the output of the server; empty if the server writes to this process's own output. */
+    private Optional<Thread> output = Optional.empty();
+
     private final Map<String, String> environment;
 
     private NodeProcess(Map<String, String> environment) {
@@ -62,6 +72,9 @@ public final class NodeProcess {
 
     /** @return the exit status of the node */
     public static int run(Map<String, String> environment) throws InterruptedException {
+        if (!hasShell()) {
+            return NodeSettings.refuse(new IOException(NO_SHELL));
+        }
         NodeProcess node = new NodeProcess(environment);
         Thread stop = new Thread(node::stop, "stop-node");
         Runtime.getRuntime().addShutdownHook(stop);
@@ -69,7 +82,9 @@ public final class NodeProcess {
                 environment, Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
             String version = home.unpack(jar());
             System.out.println("The files of the server are in " + home.directory());
-            return node.start(home, version).waitFor();
+            int status = node.start(home, version).waitFor();
+            node.awaitOutput();
+            return status == 1 ? node.checkJava(home) : status;
         } catch (IOException e) {
             System.err.println("Node stops, the server cannot be unpacked or started: " + Backups.explain(e)
                     + "; WLP_JAR_EXTRACT_ROOT chooses the directory");
@@ -84,6 +99,10 @@ public final class NodeProcess {
                 stop.join();
             }
         }
+    }
+
+    static boolean hasShell() {
+        return Files.isExecutable(Path.of("/bin/sh"));
     }
 
     static Path jar() throws IOException {
@@ -125,8 +144,46 @@ public final class NodeProcess {
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().remove("WLP_USER_DIR"); // of another installation of Open Liberty
         home.output().ifPresent(output -> builder.environment().putIfAbsent("WLP_OUTPUT_DIR", output.toString()));
-        server = builder.start();
+        if (Journal.isOutput(environment)) {
+            Process piped = builder.redirectOutput(ProcessBuilder.Redirect.PIPE)
+                    .redirectErrorStream(true)
+                    .start();
+            server = piped;
+            output = Optional.of(new Thread(() -> new Journal().copy(piped), "journal"));
+            output.get().start();
+        } else {
+            server = builder.start();
+        }
         return server;
+    }
+
+    /** The last lines say why the server has ended. */
+    private synchronized void awaitOutput() {
+        try {
+            if (output.isPresent()) {
+                output.get().join(OUTPUT_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Java ends with 1 for a wrong option, as for any other failure. Returns the status of a wrong setting then. */
+    private int checkJava(NodeHome home) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "/bin/sh",
+                        home.directory()
+                                .resolve("wlp/usr/servers/replicated-log/check-java.sh")
+                                .toString())
+                .inheritIO();
+        builder.environment().put("JVM_ARGS", environment.getOrDefault("JVM_ARGS", ""));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process check = builder.start();
+        if (check.waitFor(CHECK_SECONDS, TimeUnit.SECONDS)) {
+            return check.exitValue() == 1 ? 1 : NodeSettings.WRONG_CONFIGURATION;
+        }
+        check.descendants().forEach(ProcessHandle::destroyForcibly);
+        return 1;
     }
 
     /**
@@ -149,6 +206,7 @@ public final class NodeProcess {
         if (server != null) {
             server.toHandle().destroy(); // Process.destroy would also close the pipe
             status = server.onExit().join().exitValue();
+            awaitOutput();
             caches.filter(any -> STOPPED.contains(server.exitValue())).ifPresent(ServerCaches::keep);
         }
         Runtime.getRuntime().halt(STOPPED.contains(status) ? 0 : status);

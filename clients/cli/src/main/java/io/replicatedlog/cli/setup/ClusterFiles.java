@@ -7,10 +7,12 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +26,9 @@ public final class ClusterFiles {
     private static final String REVOKED = "revoked";
     private static final String NODES = "REPLICATEDLOG_NODES";
     private static final String SECRET = "REPLICATEDLOG_CLUSTER_SECRET";
+    private static final List<String> ADDRESSES = List.of(NODES, "REPLICATEDLOG_ADVERTISED_URL", "HTTPS_PORT");
+    private static final Pattern OF_ONE_NODE = Pattern.compile(String.join("|", ADDRESSES)
+            + "|HTTP_HOST|TLS_(CERTIFICATE_FILE|KEY_.*|TRUST_STORE)|REPLICATEDLOG_(DATA_DIRECTORY|RECOVERY_ANSWERS)");
     private static final int SECRET_BYTES = 32;
 
     private static final String SETTINGS = """
@@ -51,7 +56,7 @@ public final class ClusterFiles {
     private final List<String> moreHosts;
 
     /** The parts that all nodes of one log have in common. */
-    private record Shared(String nodes, String secret, String tokenKeys, String revoked) {}
+    private record Shared(String nodes, String secret, String tokenKeys) {}
 
     /** @param moreHosts for each new certificate, beside the host of its node */
     public ClusterFiles(Path directory, List<String> moreHosts) {
@@ -68,8 +73,7 @@ public final class ClusterFiles {
         Shared shared = new Shared(
                 nodes.stream().map(NodeAddress::url).collect(Collectors.joining(",")),
                 HexFormat.of().formatHex(secret),
-                PemText.of(tokens.getPublic()),
-                "");
+                PemText.of(tokens.getPublic()));
         Map<String, String> files = new HashMap<>(authority.files());
         files.put(TokenKey.FILE, PemText.of(tokens.getPrivate()));
         for (NodeAddress node : nodes) {
@@ -79,11 +83,16 @@ public final class ClusterFiles {
     }
 
     /**
-     * Creates the directory of one more node.
+     * The sources of a new node's settings.
      *
-     * @return the node's directory from which the secret and the revoked tokens are copied
+     * @param model the directory of the node from which they are copied
+     * @param copied the names of the settings that an operator has changed there
+     * @param left the names of those that hold for that node alone
      */
-    public Path add(NodeAddress node) throws IOException, GeneralSecurityException {
+    public record Added(Path model, List<String> copied, List<String> left) {}
+
+    /** Creates the directory of one more node. */
+    public Added add(NodeAddress node) throws IOException, GeneralSecurityException {
         Authority authority = Authority.read(directory);
         Path model = firstNode();
         Map<String, String> settings = NodeSettings.read(model);
@@ -95,13 +104,39 @@ public final class ClusterFiles {
                         Stream.of(settings.get(NODES).split(" *, *")).filter(url -> !url.equals(node.url())),
                         Stream.of(node.url()))
                 .collect(Collectors.joining(","));
-        Shared shared = new Shared(
-                nodes,
-                settings.get(SECRET),
-                NodeSettings.text(model.resolve(TOKEN_KEYS)),
-                NodeSettings.text(model.resolve(REVOKED)));
-        PrivateFiles.create(directory.resolve(node.directory()), filesOf(node, authority, shared));
-        return model;
+        Map<String, String> files =
+                new HashMap<>(filesOf(node, authority, new Shared(nodes, settings.get(SECRET), "")));
+        String text = files.get(NodeSettings.FILE);
+        List<String> copied = new ArrayList<>();
+        List<String> left = new ArrayList<>();
+        for (Map.Entry<String, String> setting : settings.entrySet()) {
+            String name = setting.getKey();
+            boolean isDefault = files.get(NodeSettings.FILE).contains("\n" + name + "=" + setting.getValue() + "\n");
+            if (!OF_ONE_NODE.matcher(name).matches()) {
+                copyNamedFile(model, name, setting.getValue(), files);
+                if (!isDefault) {
+                    text = text.replaceFirst("(?m)^" + name + "=.*\n", "")
+                            .concat(name + "=" + setting.getValue() + "\n");
+                    copied.add(name);
+                }
+            } else if (!isDefault && !ADDRESSES.contains(name)) {
+                left.add(name);
+            }
+        }
+        files.put(NodeSettings.FILE, text);
+        PrivateFiles.create(directory.resolve(node.directory()), files);
+        return new Added(model, copied, left);
+    }
+
+    /** Copies the file that a setting names, if that file is in the node's directory. */
+    private static void copyNamedFile(Path model, String name, String value, Map<String, String> files)
+            throws IOException {
+        if (name.matches(".*_(FILE|LOCATION)") && !value.matches("|[/$].*|.*:.*")) {
+            Path file = model.resolve(value).normalize();
+            if (file.startsWith(model.normalize())) {
+                files.put(model.normalize().relativize(file).toString(), NodeSettings.text(file));
+            }
+        }
     }
 
     private Path firstNode() throws IOException {
@@ -143,6 +178,6 @@ public final class ClusterFiles {
                 Map.entry("node.key", PemText.of(keys.getPrivate())),
                 Map.entry("ca.pem", authority.certificate()),
                 Map.entry(TOKEN_KEYS, shared.tokenKeys()),
-                Map.entry(REVOKED, shared.revoked()));
+                Map.entry(REVOKED, ""));
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.replicatedlog.log.disk.PosixFiles;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -11,10 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
@@ -43,14 +42,14 @@ final class PrivateFiles {
         try {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 Path path = draft.resolve(file.getKey());
-                Files.createDirectories(path.getParent(), permissions("rwx------"));
+                PosixFiles.createPrivateDirectory(path.getParent());
                 write(path, file.getValue());
-                force(path.getParent());
+                PosixFiles.forceDirectory(path.getParent());
             }
-            force(draft);
+            PosixFiles.forceDirectory(draft);
             requireNew(directory);
             Files.move(draft, directory);
-            force(parent);
+            PosixFiles.forceDirectory(parent);
         } finally {
             delete(draft);
         }
@@ -67,31 +66,23 @@ final class PrivateFiles {
         Path draft = file.resolveSibling(DRAFT + UUID.randomUUID());
         try {
             write(draft, content);
-            PosixFileAttributes earlier = Files.readAttributes(file, PosixFileAttributes.class);
-            PosixFileAttributeView view = Files.getFileAttributeView(draft, PosixFileAttributeView.class);
-            view.setOwner(earlier.owner());
-            view.setGroup(earlier.group());
-            view.setPermissions(earlier.permissions());
-            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-            force(file.toAbsolutePath().getParent());
+            if (PosixFiles.isPosix(file)) {
+                PosixFileAttributes earlier = Files.readAttributes(file, PosixFileAttributes.class);
+                PosixFileAttributeView view = Files.getFileAttributeView(draft, PosixFileAttributeView.class);
+                view.setOwner(earlier.owner());
+                view.setGroup(earlier.group());
+                view.setPermissions(earlier.permissions());
+            }
+            Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            PosixFiles.forceDirectory(file.toAbsolutePath().getParent());
         } finally {
             delete(draft);
         }
     }
 
     private static void write(Path file, String content) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), permissions("rw-------"))) {
+        try (FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), PosixFiles.ownerOnly(file))) {
             Channels.newOutputStream(channel).write(content.getBytes(UTF_8));
-            channel.force(true);
-        }
-    }
-
-    private static FileAttribute<?> permissions(String text) {
-        return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
-    }
-
-    private static void force(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory)) {
             channel.force(true);
         }
     }

@@ -164,7 +164,7 @@ class ReceiversTest {
 
         assertThatThrownBy(() -> post.handle(new Entry("a")))
                 .isInstanceOf(HandlerUnavailableException.class)
-                .hasMessageEndingWith("Connection refused");
+                .hasMessageEndingWith("connection refused (check that the server runs, and its port)");
     }
 
     @ParameterizedTest

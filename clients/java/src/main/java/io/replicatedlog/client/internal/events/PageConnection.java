@@ -125,8 +125,7 @@ public final class PageConnection implements Connection {
                 listener.lackedToken(failure.getMessage());
             } else if (failure != null) {
                 long tookMs = nodes.time().nowMs() - sentMs;
-                listener.failed(
-                        reply.isCancelled() ? "no answer within " + tookMs + " ms" : NoAnswer.cause(failure), tookMs);
+                listener.failed(reply.isCancelled() ? NoAnswer.TIME_OUT : NoAnswer.cause(failure), tookMs);
             } else {
                 answered(answer);
             }
