@@ -1705,6 +1705,7 @@ components:
           type: array
           items: { type: string }
           description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
+        caller: { $ref: "#/components/schemas/Caller" }
         mayBeLost:
           type: string
           description: What the last start of the primary may have lost, and why; absent if nothing
@@ -1793,6 +1794,10 @@ components:
         lastError:
           type: string
           description: Why the last heartbeat or call failed; absent after both have succeeded
+        unhealthySince:
+          type: string
+          format: date-time
+          description: When the node began to miss the heartbeats of this primary; absent while it answers
         otherRules:
           type: array
           items: { type: string }
@@ -1896,6 +1901,18 @@ components:
           type: array
           items: { type: string }
           description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
+        caller: { $ref: "#/components/schemas/Caller" }
+
+    Caller:
+      type: object
+      description: The token of this request; absent without client authentication
+      required: [name, roles, expires]
+      properties:
+        name: { type: string, examples: [orders] }
+        roles:
+          type: array
+          items: { type: string }
+        expires: { type: string, format: date-time }
 
     NewNode:
       type: object

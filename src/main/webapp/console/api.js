@@ -3,14 +3,29 @@
 /** The limit for an answer. */
 const PATIENCE_MS = 5000;
 
+/** The storage ends with the tab. A browser may forbid it; the token then lasts until a reload. */
+const STORED = `token ${new URL('.', document.baseURI).pathname}`;
+
 let token = null;
+try {
+  token = sessionStorage.getItem(STORED);
+} catch {
+  // as above
+}
 
 /** The refusals of reads with this token, by their scope. They are not sent again, because nodes count refusals for an alert. */
 let refusals = new Map();
 
-export function useToken(value) {
-  token = value;
+/** @param text as it was pasted; empty for no token */
+export function useToken(text) {
+  token = text.replace(/^\s*Bearer\s/i, '').replace(/[^!-~]/g, '') || null;
   refusals = new Map();
+  try {
+    if (token) sessionStorage.setItem(STORED, token);
+    else sessionStorage.removeItem(STORED);
+  } catch {
+    // see STORED
+  }
 }
 
 /** Returns whether requests carry a token. */
@@ -22,6 +37,7 @@ export class Refused extends Error {
   constructor(status, problem) {
     super(problem.detail ?? problem.title ?? `Status ${status}`);
     this.status = status;
+    this.hadToken = false;
     /** Whether an append was stored: no, or unknown. */
     this.appended = problem.appended ?? 'unknown';
   }
@@ -48,7 +64,8 @@ export async function call(path, options = {}) {
   const answer = await fetch(path, { cache: 'no-store', ...options, headers, signal });
   if (!answer.ok) {
     const refusal = new Refused(answer.status, await answer.json().catch(() => ({})));
-    const isLasting = answer.status === 403 || (answer.status === 401 && 'Authorization' in headers);
+    refusal.hadToken = 'Authorization' in headers;
+    const isLasting = answer.status === 403 || (answer.status === 401 && refusal.hadToken);
     if (scope && isLasting) known.set(scope, refusal);
     throw refusal;
   }
@@ -57,35 +74,4 @@ export async function call(path, options = {}) {
 
 export async function json(path, options) {
   return (await call(path, options)).json();
-}
-
-/**
- * Follows the entries as server-sent events, until the signal aborts or the stream ends. Uses fetch, because EventSource
- * cannot send a token.
- *
- * @param onEvent receives new events; none when the connection is open
- */
-export async function follow(path, signal, onEvent) {
-  const answer = await call(path, { signal, headers: { Accept: 'text/event-stream' } });
-  onEvent([]);
-  const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
-  let rest = '';
-  for (;;) {
-    const { value, done } = await reader.read();
-    if (done) return;
-    const blocks = (rest + value).split('\n\n');
-    rest = blocks.pop();
-    const events = blocks.map(parseEvent).filter((event) => event.data);
-    if (events.length > 0) onEvent(events);
-  }
-}
-
-function parseEvent(block) {
-  const event = { name: 'message', data: '' };
-  for (const line of block.split('\n')) {
-    const [, field, value] = /^(\w*): ?(.*)$/s.exec(line) ?? [];
-    if (field === 'event') event.name = value;
-    if (field === 'data') event.data += value;
-  }
-  return event;
 }

@@ -1,17 +1,45 @@
 // Appends a message, and shows which nodes have stored it.
 
 import { json, Refused } from './api.js';
-import { element, host, list, number, say } from './page.js';
+import { copy, quoted } from './curl.js';
+import { $, element, host, list, number, offer, say } from './page.js';
 
 /** Less than the limit for an answer. */
 const STORED_WITHIN_MS = 4000;
 
 export class Append {
-  /** @param place has a line for the outcome, and a list of nodes */
-  constructor(place) {
-    [this.line, this.nodes] = place.children;
+  /** @param sent is called after each append */
+  constructor(sent) {
+    [this.line, this.nodes] = $('appended').children;
     /** The last stored append; null before the first. */
     this.last = null;
+    this.cluster = null;
+    this.stream = '';
+    const draft = () => ({ message: $('message').value, stream: $('append-stream').value || undefined, w: Number($('w').value) });
+    $('open-append').addEventListener('click', () => this.open($('append').hidden));
+    $('append-form').addEventListener('submit', async (event) => {
+      event.preventDefault();
+      if (await this.send(draft(), this.cluster)) $('message').value = '';
+      sent();
+    });
+    $('append-curl').addEventListener('click', () => {
+      copy($('append-form').querySelector('.command'), 'api/v1/append', '--json', quoted(JSON.stringify(draft())));
+    });
+  }
+
+  /** @param stream the one that the page shows */
+  offer(mayWrite, stream = '') {
+    this.stream = stream.endsWith('*') ? '' : stream;
+    $('open-append').hidden = !mayWrite;
+    if (!mayWrite) this.open(false);
+  }
+
+  open(isOpen) {
+    $('append').hidden = !isOpen;
+    $('open-append').setAttribute('aria-expanded', String(isOpen));
+    if (!isOpen) return;
+    $('append-stream').value = this.stream;
+    $('message').focus();
   }
 
   /**
@@ -39,6 +67,10 @@ export class Append {
 
   /** Shows the nodes that have stored the append. A primary knows all of them; another node knows itself and a majority. */
   show(cluster, nodes) {
+    this.cluster = cluster;
+    const members = Math.max(1, cluster.members.length);
+    const concerns = Array.from({ length: members }, (_, i) => [i + 1, i === 0 ? '1 node, the primary' : `${i + 1} nodes`]);
+    offer($('w'), concerns, Math.floor(members / 2) + 1);
     const { last } = this;
     if (last === null || last.isOver) return;
     const name = `Entry ${number.format(last.offset)}`;

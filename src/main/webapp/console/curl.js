@@ -5,10 +5,15 @@ import { hasToken } from './api.js';
 /** Shows and selects a command, and copies it if the browser allows that. */
 export function copy(field, path, ...options) {
   const token = hasToken() ? ['-H "Authorization: Bearer $TOKEN"'] : [];
-  field.value = ['curl', ...token, ...options, quoted(new URL(path, document.baseURI))].join(' ');
+  copyText(field, ['curl', ...token, ...options, quoted(new URL(path, document.baseURI))].join(' '));
+}
+
+/** @returns whether the text is in the clipboard */
+export async function copyText(field, text) {
+  field.value = text;
   field.hidden = false;
   field.select();
-  navigator.clipboard?.writeText(field.value).catch(() => {}); // the user can copy the selected text
+  return navigator.clipboard?.writeText(field.value).then(() => true, () => false); // the user can copy the selected text
 }
 
 /** Quotes a text as one word of a shell. */

@@ -1,6 +1,6 @@
 // The state of each node, from a cluster document. A primary knows all nodes; another node knows itself, and asks the primary.
 
-import { host, number } from './page.js';
+import { host, number, time } from './page.js';
 
 /**
  * The nodes, the primary first: each with a state (good, warn, bad or unknown), and the end of its log if known.
@@ -38,9 +38,10 @@ function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends
   };
 }
 
-function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, otherRules }) {
-  const node = { url, holds: acknowledged };
-  const why = lastError ? `: ${lastError}` : '';
+function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, otherRules, unhealthySince }) {
+  // The primary counts from 0 for a node that has not answered it yet.
+  const node = { url, holds: acknowledged === 0 && health !== 'HEALTHY' ? undefined : acknowledged };
+  const why = (unhealthySince ? ` since ${time(unhealthySince)}` : '') + (lastError ? `: ${lastError}` : '');
   if (health === 'UNHEALTHY') return { ...node, state: 'bad', says: `unreachable${why}` };
   if (health === 'SUSPECTED') return { ...node, state: 'warn', says: `does not answer${why}` };
   if (lane === 'BACKING_OFF') return { ...node, state: 'warn', says: `refuses entries${why}` };

@@ -1,7 +1,8 @@
 // Commands for operators: change the primary or the members, and trim the log. Each needs a confirmation.
 
-import { json, Refused } from './api.js';
-import { host, number, say } from './page.js';
+import { json } from './api.js';
+import { host, number } from './page.js';
+import { ask } from './question.js';
 
 /** For a transfer of leadership: the other node catches up, and wins an election. */
 const PATIENCE_MS = 30000;
@@ -30,49 +31,14 @@ const ACTIONS = {
   }),
 };
 
-export class Operate {
-  /** @param outcome shows the result; gets the focus, because the pressed button may be gone */
-  constructor(forms, dialog, outcome) {
-    this.dialog = dialog;
-    this.outcome = outcome;
-    for (const form of forms) {
-      form.addEventListener('submit', (event) => {
-        event.preventDefault();
-        this.ask(ACTIONS[form.name], form.elements[0].value.trim());
-      });
-    }
-    dialog.addEventListener('close', () => {
-      if (dialog.returnValue === 'confirmed') this.run(this.action);
+/** @param outcome shows the result */
+export function listenToOperator(forms, outcome) {
+  for (const form of forms) {
+    form.addEventListener('submit', (event) => {
+      event.preventDefault();
+      const { what, effect, call: [path, method, body] } = ACTIONS[form.name](form.elements[0].value.trim());
+      const headers = { 'Content-Type': 'application/json' };
+      ask({ what, effect, run: () => json(path, { method, headers, body: JSON.stringify(body), signal: AbortSignal.timeout(PATIENCE_MS) }) }, outcome);
     });
-  }
-
-  ask(action, value) {
-    this.action = action(value);
-    say(this.dialog.querySelector('h2'), `${this.action.what}?`);
-    say(this.dialog.querySelector('p'), this.action.effect);
-    say(this.dialog.querySelector('[value=confirmed]'), this.action.what);
-    this.dialog.returnValue = ''; // Escape keeps the last value
-    this.dialog.showModal();
-  }
-
-  async run({ what, call: [path, method, body] }) {
-    this.tell('', `${what} …`);
-    this.outcome.focus();
-    try {
-      await json(path, {
-        method,
-        headers: { 'Content-Type': 'application/json' },
-        body: JSON.stringify(body),
-        signal: AbortSignal.timeout(PATIENCE_MS),
-      });
-      this.tell('good', `${what}: done at ${new Date().toLocaleTimeString()}`);
-    } catch (e) {
-      this.tell('bad', `${what}: ${e instanceof Refused ? `refused. ${e.message}` : 'no answer. The events show whether the change was made'}`);
-    }
-  }
-
-  tell(state, text) {
-    this.outcome.className = `state ${state}`;
-    say(this.outcome, text);
   }
 }

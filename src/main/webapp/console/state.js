@@ -1,7 +1,7 @@
 // The primary, and problems that need attention.
 
 import { Refused } from './api.js';
-import { $, element, host, list, number, say } from './page.js';
+import { $, element, host, list, number, say, span } from './page.js';
 
 /** Shows the primary, and whether every entry is stored on a majority. */
 export function drawPrimary({ primary, leadership: [last], epoch, quorum, nodes, end, committed }) {
@@ -14,11 +14,18 @@ export function drawPrimary({ primary, leadership: [last], epoch, quorum, nodes,
   ].filter(Boolean).join(' · '));
 }
 
-/** In the largest unit that fits; clocks may differ a little. */
-function span(ms) {
-  const seconds = Math.max(0, Math.floor(ms / 1000));
-  const [unit, length] = [['d', 86400], ['h', 3600], ['min', 60]].find(([, size]) => seconds >= size) ?? ['s', 1];
-  return `${number.format(Math.floor(seconds / length))} ${unit}`;
+/** Sums up the health of the cluster, for the header. */
+export function drawHealth({ primary, readOnlyReason }, nodes) {
+  const ill = nodes.filter(({ state }) => state === 'bad' || state === 'warn');
+  const isKnown = nodes.every(({ state }) => state !== 'unknown');
+  const text = !primary ? 'No primary' : readOnlyReason ? 'Read-only'
+    : ill.length > 0 ? `${ill.map(({ url }) => host(url)).join(', ')} ${ill.length === 1 ? 'is' : 'are'} not healthy` : isKnown ? 'Healthy' : 'Checking …';
+  showHealth(!primary || readOnlyReason ? 'bad' : ill.length > 0 ? 'warn' : isKnown ? 'good' : 'soft', text);
+}
+
+function showHealth(state, text) {
+  Object.assign($('health'), { className: state, hidden: false });
+  say($('health'), text);
 }
 
 /** Shows the problems that the node reports. */
@@ -36,6 +43,7 @@ export function drawLost(error, cluster, since) {
   const told = since ? ` since ${since.toLocaleTimeString()}; the page shows the state of that time` : '';
   const why = `with this node${told}${error instanceof Refused ? ` (${error.message})` : ''}`;
   warn('No contact', why, (cluster?.members ?? []).filter((other) => other !== cluster.url));
+  showHealth('bad', 'No contact');
   document.body.classList.add('stale');
 }
 
@@ -47,7 +55,7 @@ function warn(title, why, elsewhere) {
   say(loud, title);
   say(more, title && why);
   list(others, elsewhere, () => element('a'), (link, url) => {
-    link.href = url;
+    link.href = `${url}/${location.hash}`;
     say(link, host(url));
   });
 }

@@ -18,6 +18,7 @@ import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -59,6 +61,7 @@ public final class Replication implements SecondaryReplicator.Listener {
     private volatile Map<Member, SecondaryReplicator> replicators = Map.of();
 
     private final CommitNotices notices;
+    private final Map<Member, Instant> unhealthySince = new ConcurrentHashMap<>();
     private final AtomicLong committedNotedMs;
 
     /** The last round in which every replicator was woken. */
@@ -144,6 +147,7 @@ public final class Replication implements SecondaryReplicator.Listener {
     public synchronized void ended() {
         if (log.currentEpoch().isEmpty()) {
             node.heartbeats().watch(List.of());
+            unhealthySince.clear();
         }
     }
 
@@ -175,6 +179,7 @@ public final class Replication implements SecondaryReplicator.Listener {
         replicators = next;
         node.heartbeats().watch(List.copyOf(receivers));
         node.ids().retain(receivers);
+        unhealthySince.keySet().retainAll(receivers);
     }
 
     /**
@@ -273,7 +278,18 @@ public final class Replication implements SecondaryReplicator.Listener {
         }
     }
 
+    /** The time of a secondary's first missed heartbeat in a row, as far as this primary has seen. */
+    public Optional<Instant> unhealthySince(Member member) {
+        return Optional.ofNullable(unhealthySince.get(member));
+    }
+
     public void onHeartbeat(Heartbeat heartbeat) {
+        if (heartbeat.after() == Health.HEALTHY) {
+            unhealthySince.remove(heartbeat.member());
+        } else {
+            unhealthySince.putIfAbsent(
+                    heartbeat.member(), Instant.ofEpochMilli(node.clock().wallClockMs()));
+        }
         if (heartbeat.before() != heartbeat.after()) {
             judgeQuorum();
         }

@@ -78,6 +78,7 @@ class ConsoleBenchmark {
         browser.executeScript("document.getElementById('token').value = arguments[0]", token);
         browser.findElement(By.id("token")).sendKeys(Keys.ENTER);
         until(() -> (Boolean) browser.executeScript("return document.querySelector('#entries li') !== null"));
+        browser.executeScript("sessionStorage.clear()");
     }
 
     private static void until(Callable<Boolean> condition) {

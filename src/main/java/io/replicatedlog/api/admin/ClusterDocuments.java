@@ -35,7 +35,8 @@ public final class ClusterDocuments {
         "storage",
         "protect",
         "mayBeLost",
-        "secondaries"
+        "secondaries",
+        "caller"
     })
     public record PrimaryDocument(
             String role,
@@ -62,7 +63,12 @@ public final class ClusterDocuments {
             StorageDocument storage,
             List<String> protect,
             String mayBeLost,
-            List<SecondaryOfPrimary> secondaries) {}
+            List<SecondaryOfPrimary> secondaries,
+            CallerDocument caller) {}
+
+    /** The token of the request. */
+    @JsonbPropertyOrder({"name", "roles", "expires"})
+    public record CallerDocument(String name, List<String> roles, String expires) {}
 
     /** A change of the primary; {@code null} if the cluster had none from then on. */
     @JsonbPropertyOrder({"at", "epoch", "primary"})
@@ -99,6 +105,7 @@ public final class ClusterDocuments {
         "lane",
         "failedCalls",
         "lastError",
+        "unhealthySince",
         "otherRules"
     })
     public record SecondaryOfPrimary(
@@ -112,6 +119,7 @@ public final class ClusterDocuments {
             String lane,
             int failedCalls,
             String lastError,
+            String unhealthySince,
             List<String> otherRules) {}
 
     /** The state of the cluster on a secondary. */
@@ -138,7 +146,8 @@ public final class ClusterDocuments {
         "committed",
         "heldBack",
         "storage",
-        "protect"
+        "protect",
+        "caller"
     })
     public record SecondaryDocument(
             String role,
@@ -163,5 +172,6 @@ public final class ClusterDocuments {
             long committed,
             int heldBack,
             StorageDocument storage,
-            List<String> protect) {}
+            List<String> protect,
+            CallerDocument caller) {}
 }

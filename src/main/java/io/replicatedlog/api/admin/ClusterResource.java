@@ -1,6 +1,8 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.access.Caller;
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.ProblemMapper;
@@ -10,6 +12,7 @@ import io.replicatedlog.http.Shutdown;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -54,11 +57,18 @@ public class ClusterResource {
     @Inject
     private Shutdown shutdown;
 
+    @Inject
+    private ClientAccess access;
+
     @GET
     @LimitedRoles(Scope.NO_STREAM)
-    public Response cluster() {
+    public Response cluster(@Context HttpServletRequest request) {
+        return state(access.permit(request).caller());
+    }
+
+    private Response state(Caller caller) {
         boolean leads = leadership.role() == Leadership.Role.PRIMARY;
-        return Response.ok(leads ? state.primary() : state.secondary(), MediaType.APPLICATION_JSON_TYPE)
+        return Response.ok(leads ? state.primary(caller) : state.secondary(caller), MediaType.APPLICATION_JSON_TYPE)
                 .build();
     }
 
@@ -66,8 +76,9 @@ public class ClusterResource {
     @GET
     @Path("/primary")
     @LimitedRoles(Scope.NO_STREAM)
-    public CompletionStage<Response> ofPrimary(@Context HttpHeaders headers) {
-        return toPrimary.get(PrimaryClient.Request.of(headers), "/api/v1/cluster", this::cluster);
+    public CompletionStage<Response> ofPrimary(@Context HttpHeaders headers, @Context HttpServletRequest request) {
+        Caller caller = access.permit(request).caller();
+        return toPrimary.get(PrimaryClient.Request.of(headers), "/api/v1/cluster", () -> state(caller));
     }
 
     /**

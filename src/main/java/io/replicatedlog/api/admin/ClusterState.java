@@ -1,5 +1,7 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.access.Caller;
+import io.replicatedlog.api.admin.ClusterDocuments.CallerDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.ChangeDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.MemberChangeDocument;
 import io.replicatedlog.api.admin.ClusterDocuments.PrimaryDocument;
@@ -85,7 +87,7 @@ class ClusterState {
     @Inject
     private IdentityStore identity;
 
-    PrimaryDocument primary() {
+    PrimaryDocument primary(Caller caller) {
         Optional<ChangeDocument> leading = leading();
         Optional<Epoch> currentEpoch =
                 log.currentEpoch().or(() -> identity.load().currentEpoch());
@@ -115,7 +117,18 @@ class ClusterState {
                 storage(),
                 config.storage().erase().rules().protect(),
                 leadership.risk().orElse(null),
-                replication.status().stream().map(this::document).toList());
+                replication.status().stream().map(this::document).toList(),
+                document(caller));
+    }
+
+    /** {@code null} without client authentication. */
+    private CallerDocument document(Caller caller) {
+        return config.access().clientAuthentication()
+                ? new CallerDocument(
+                        caller.name(),
+                        caller.roles().stream().sorted().toList(),
+                        Instant.ofEpochMilli(caller.expiresMs()).toString())
+                : null;
     }
 
     /** The members that this node knows; the configured ones until it has received a list. */
@@ -165,6 +178,10 @@ class ClusterState {
                 status.progress().state().name(),
                 status.progress().failures(),
                 status.lastMiss().orElse(status.progress().lastError()),
+                replication
+                        .unhealthySince(status.member())
+                        .map(Instant::toString)
+                        .orElse(null),
                 Optional.of(rules.differences(status.member()))
                         .filter(kinds -> !kinds.isEmpty())
                         .orElse(null));
@@ -178,7 +195,7 @@ class ClusterState {
         return readOnlyMode.reason().isPresent() ? "READ_ONLY" : "READ_WRITE";
     }
 
-    SecondaryDocument secondary() {
+    SecondaryDocument secondary(Caller caller) {
         Replica.Status status = replica.status();
         Identity known = identity.load();
         Optional<ChangeDocument> leading = leading();
@@ -211,7 +228,8 @@ class ClusterState {
                 status.committed(),
                 status.buffered(),
                 storage(),
-                config.storage().erase().rules().protect());
+                config.storage().erase().rules().protect(),
+                document(caller));
     }
 
     private StorageDocument storage() {

@@ -17,7 +17,6 @@ import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.Position;
 import io.replicatedlog.client.RefusedException;
-import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -38,9 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
-import org.openqa.selenium.By;
-import org.openqa.selenium.Keys;
-import org.openqa.selenium.chrome.ChromeDriver;
 
 /** The Java client, consumers, commands and the console need no more than a role for their streams. All reach only a secondary. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
@@ -183,43 +179,6 @@ class LimitedTokensIT {
                         .isSorted();
             }
         }
-    }
-
-    @Test
-    void shouldShowTheTokensStreamsInTheConsoleAndRepeatNoRefusedRequest() {
-        primary.admin().with(cluster.tokens.named("<b>clerk", "log-writer")).append("ticket-1", "opened", 3, 5_000);
-        ChromeDriver browser = Browser.start();
-        try {
-            browser.get(secondary.url() + "/");
-            awaitText(browser, "token-form", "requires a bearer token");
-            browser.findElement(By.id("token"))
-                    .sendKeys(cluster.tokens.named("support", "log-reader:ticket-*"), Keys.ENTER);
-            awaitText(browser, "lead", "is the primary");
-            awaitText(
-                    browser, "tail-state", "The whole log is not shown, because your token lacks the role log-reader");
-            awaitText(browser, "own-streams", "Your token may read: ticket-1");
-            awaitPolls(browser, 2);
-            double refused = refusals();
-
-            awaitPolls(browser, 8);
-            browser.findElement(By.cssSelector("#own-streams button")).click();
-
-            awaitText(browser, "entries", "by <b>clerk");
-            assertThat(refusals()).isEqualTo(refused);
-        } finally {
-            browser.quit();
-        }
-    }
-
-    private static void awaitPolls(ChromeDriver browser, int count) {
-        browser.executeScript("performance.clearResourceTimings()");
-        String polls =
-                "return performance.getEntriesByType('resource').filter(({ name }) => name.endsWith('/cluster')).length";
-        await().atMost(PATIENCE).until(() -> (Long) browser.executeScript(polls) >= count);
-    }
-
-    private static void awaitText(ChromeDriver browser, String id, String text) {
-        await().atMost(PATIENCE).until(() -> browser.findElement(By.id(id)).getText(), shown -> shown.contains(text));
     }
 
     private static double refusals() {

@@ -1,4 +1,4 @@
-package io.replicatedlog.system.operation;
+package io.replicatedlog.system.console;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;

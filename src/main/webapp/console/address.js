@@ -1,0 +1,35 @@
+// The address of a view, after the # of the URL, such as #entries?stream=order-17. It has no token, and the node never sees it.
+
+/** The anchors of the page in earlier releases. */
+const FORMER = { tail: 'entries', events: 'cluster' };
+
+export const VIEWS = ['entries', 'consumers', 'cluster'];
+
+/**
+ * @param {string} byDefault the view of an address that names none
+ * @returns {{ view: string, parameters: Record<string, string> }}
+ */
+export function current(byDefault) {
+  const [name, query] = location.hash.slice(1).split(/\?(.*)/s);
+  const view = VIEWS.includes(name) ? name : Object.hasOwn(FORMER, name) ? FORMER[name] : byDefault;
+  return { view, parameters: Object.fromEntries(new URLSearchParams(query)) };
+}
+
+/**
+ * @param {string} view
+ * @param {Record<string, string | number>} parameters empty ones are left out
+ */
+export function address(view, parameters = {}) {
+  const query = Object.entries(parameters).filter(([, value]) => value !== '')
+    .map(([name, value]) => `${name}=${encodeURIComponent(value).replaceAll('%3A', ':')}`).join('&');
+  return `#${view}${query && `?${query}`}`;
+}
+
+/**
+ * @param {string} text
+ * @param {string} view
+ * @param {Record<string, string | number>} parameters
+ */
+export function link(text, view, parameters, className = '') {
+  return Object.assign(document.createElement('a'), { textContent: text, href: address(view, parameters), className });
+}

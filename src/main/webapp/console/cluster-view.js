@@ -1,0 +1,81 @@
+// The view "Cluster": the picture of the log, the events, the charts, and the commands for operators.
+
+import { call } from './api.js';
+import { Charts } from './charts.js';
+import { Epochs } from './epochs.js';
+import { drawEvents } from './events.js';
+import { listenToOperator } from './operate.js';
+import { $, host, offer } from './page.js';
+import { Picture } from './picture.js';
+import { drawPrimary } from './state.js';
+
+const SAMPLE_MS = 1000;
+
+export class ClusterView {
+  #picture = new Picture($('log'));
+  #epochs = new Epochs();
+  #charts = new Charts($('chart-rate'), $('chart-latency'));
+  #logId = '';
+  #isShown = false;
+  #isLearning = false;
+  #sampledMs = 0;
+
+  constructor() {
+    listenToOperator($('operate').querySelectorAll('form'), $('operated'));
+  }
+
+  /**
+   * @param {Record<string, string>} _parameters
+   * @param {import('./rights.js').Rights} rights
+   */
+  show(_parameters, rights) {
+    this.#isShown = true;
+    this.#epochs.mayAsk = rights.has('log-reader');
+    for (const form of $('operate').querySelectorAll('form')) form.hidden = !rights.has(form.name === 'trim' ? 'log-trimmer' : 'log-admin');
+    $('operate').parentElement.hidden = !rights.has('log-trimmer');
+  }
+
+  hide() {
+    this.#isShown = false;
+  }
+
+  /**
+   * @param {any} cluster the state of this node
+   * @param {any} told the state of the primary, if that is another node and has answered
+   * @param {any[]} nodes
+   * @param {number | null} mine the offset of the reader's last append
+   */
+  draw(cluster, told, nodes, mine) {
+    if (Date.now() - this.#sampledMs >= SAMPLE_MS) this.#sample(cluster);
+    if (!this.#isShown) return;
+    if (this.#logId !== cluster.logId) this.#epochs.keep(0, 0);
+    this.#logId = cluster.logId;
+    drawPrimary(told ?? cluster);
+    const runs = this.#epochs.runs(cluster);
+    this.#picture.draw(cluster, nodes, runs, mine);
+    drawEvents($('events'), cluster, told ?? cluster, runs);
+    $('figure-latency').hidden = cluster.role !== 'PRIMARY';
+    const choice = (/** @type {string} */ url) => [url, host(url)];
+    offer($('next'), cluster.members.filter((/** @type {string} */ url) => url !== cluster.primary).map(choice));
+    offer($('old'), [...cluster.members, ...cluster.learners].map(choice));
+    this.#learn(cluster);
+  }
+
+  /** @param {any} cluster */
+  async #learn(cluster) {
+    if (this.#isLearning) return;
+    this.#isLearning = true;
+    await this.#epochs.learn(cluster, this.#picture.scale).catch(() => {}); // the next poll repeats the request
+    this.#isLearning = false;
+  }
+
+  /** @param {any} cluster */
+  async #sample(cluster) {
+    const nowMs = this.#sampledMs = Date.now();
+    try {
+      this.#charts.sample(nowMs / 1000, cluster, await (await call('metrics?scope=application')).text());
+    } catch {
+      this.#charts.gap();
+    }
+  }
+}

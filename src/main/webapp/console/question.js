@@ -1,0 +1,33 @@
+// Asks before a change, and shows its outcome.
+
+import { Refused } from './api.js';
+import { $, say } from './page.js';
+
+/**
+ * @param {{ what: string, effect: string, run: () => Promise<unknown> }} action
+ * @param {HTMLElement} outcome gets the focus, because the pressed button may be gone
+ */
+export function ask({ what, effect, run }, outcome) {
+  const dialog = /** @type {HTMLDialogElement} */ ($('confirm'));
+  const tell = (/** @type {string} */ state, /** @type {string} */ text) => {
+    outcome.className = `state ${state}`;
+    say(outcome, `${what}${text}`);
+  };
+  say(dialog.querySelector('h2'), `${what}?`);
+  say(dialog.querySelector('p'), effect);
+  say(dialog.querySelector('[value=confirmed]'), what);
+  dialog.returnValue = ''; // Escape keeps the last value
+  dialog.onclose = async () => {
+    if (dialog.returnValue !== 'confirmed') return;
+    tell('', ' …');
+    outcome.focus();
+    try {
+      await run();
+      tell('good', `: done at ${new Date().toLocaleTimeString()}`);
+    } catch (error) {
+      const isUnknown = error instanceof Refused ? error.status >= 500 && error.appended !== 'no' : error.name !== 'Error';
+      tell('bad', isUnknown ? `: no clear answer (${error.message}). Check whether the change was made` : `: refused. ${error.message}`);
+    }
+  };
+  dialog.showModal();
+}

@@ -1,0 +1,132 @@
+package io.replicatedlog.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.interactions.Actions;
+
+/** Uses the console as a person does. */
+record ConsolePage(ChromeDriver browser) {
+
+    /** The directory for pictures; without it a test takes none. */
+    private static final String PICTURES = System.getProperty("console.pictures");
+
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    /** Loads the page anew, also if only its address differs. */
+    void open(String url) {
+        browser.get("about:blank");
+        browser.get(url);
+    }
+
+    WebElement find(String selector) {
+        return browser.findElement(By.cssSelector(selector));
+    }
+
+    /** Waits for the element, which the page may also redraw meanwhile. */
+    void click(String selector) {
+        await(selector)
+                .atMost(PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> find(selector).click());
+    }
+
+    void confirm(String question) {
+        awaitText("#confirm", question);
+        click("#confirm button[value=confirmed]");
+    }
+
+    /** A field for a time takes its keys in the order of the browser's language. */
+    void fill(String selector, Object value) {
+        browser.executeScript("arguments[0].value = arguments[1]", find(selector), value.toString());
+    }
+
+    void press(CharSequence... keys) {
+        new Actions(browser).sendKeys(keys).perform();
+    }
+
+    WebElement focused() {
+        return browser.switchTo().activeElement();
+    }
+
+    /** Presses the tabulator until this element has the focus. */
+    void tabTo(String selector) {
+        for (int presses = 0; !focused().equals(find(selector)); presses++) {
+            assertThat(presses).as("presses until " + selector).isLessThan(60);
+            press(Keys.TAB);
+        }
+        assertThat(focused().getCssValue("outline-style")).as("visible focus").isNotEqualTo("none");
+    }
+
+    /** The offsets of all loaded entries, read by one script because new entries arrive meanwhile. */
+    @SuppressWarnings("unchecked")
+    List<Long> offsets() {
+        return (List<Long>)
+                browser.executeScript(
+                        "return [...document.querySelectorAll('#entries .offset')].map((offset) => Number(offset.textContent))");
+    }
+
+    void awaitOffsets(Long... offsets) {
+        await().atMost(PATIENCE).until(this::offsets, List.of(offsets)::equals);
+    }
+
+    void awaitText(String selector, String text) {
+        await(selector + " says " + text)
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(100))
+                .ignoreExceptions() // the page may redraw the element meanwhile
+                .until(() -> find(selector).getText(), shown -> shown.contains(text));
+    }
+
+    void asPhone(Runnable test) {
+        Map<String, Object> phone = Map.of("width", 390, "height", 844, "deviceScaleFactor", 1, "mobile", true);
+        browser.executeCdpCommand("Emulation.setDeviceMetricsOverride", phone);
+        try {
+            test.run();
+            assertThat((Long) browser.executeScript("return document.documentElement.scrollWidth"))
+                    .as("the width of the page")
+                    .isLessThanOrEqualTo(390);
+        } finally {
+            browser.executeCdpCommand("Emulation.clearDeviceMetricsOverride", Map.of());
+        }
+    }
+
+    /** Checks the present view on a phone. Takes pictures of it: as it is, dark, and narrow. */
+    void look(String name) {
+        picture(name);
+        prefer("dark");
+        picture(name + "-dark");
+        prefer("light");
+        asPhone(() -> picture(name + "-narrow"));
+    }
+
+    private void prefer(String theme) {
+        browser.executeCdpCommand(
+                "Emulation.setEmulatedMedia",
+                Map.of("features", List.of(Map.of("name", "prefers-color-scheme", "value", theme))));
+    }
+
+    void picture(String name) {
+        try {
+            if (PICTURES != null) {
+                Files.write(
+                        Files.createDirectories(Path.of(PICTURES)).resolve(name + ".png"),
+                        browser.getScreenshotAs(OutputType.BYTES));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,298 @@
+package io.replicatedlog.system.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.Browser;
+import io.replicatedlog.system.fixture.SecuredCluster;
+import io.replicatedlog.system.fixture.SecuredCluster.Member;
+import io.replicatedlog.system.fixture.SharedSecuredCluster;
+import io.replicatedlog.system.fixture.Tokens;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Dimension;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.WindowType;
+import org.openqa.selenium.chrome.ChromeDriver;
+
+/** The everyday tasks in the console of a secondary, with TLS and tokens. It also takes the pictures of the manual. */
+@Timeout(240)
+@ExtendWith(SharedSecuredCluster.class)
+class ConsoleTasksIT {
+
+    private SecuredCluster cluster;
+    private Member primary;
+    private Member secondary;
+    private ChromeDriver browser;
+    private ConsolePage page;
+
+    @BeforeEach
+    void start(SecuredCluster shared) {
+        browser = Browser.start();
+        browser.manage().window().setSize(new Dimension(1280, 860));
+        page = new ConsolePage(browser);
+        cluster = shared;
+        cluster.start();
+        primary = cluster.awaitPrimary();
+        secondary = cluster.members.stream()
+                .filter(member -> member != primary)
+                .findFirst()
+                .orElseThrow();
+        assertThat(primary.admin().post("/api/test/clean", "").status()).isEqualTo(200);
+    }
+
+    @AfterEach
+    void stop() {
+        if (browser != null) {
+            browser.quit();
+            cluster.start();
+        }
+    }
+
+    private void enter(String address, String token) {
+        page.open(secondary.url() + "/" + address);
+        page.awaitText("#token-form", "requires a bearer token");
+        page.fill("#token", token);
+        page.find("#token").sendKeys(Keys.ENTER);
+    }
+
+    private void enterAsAdministrator(String address) {
+        enter(address, cluster.tokens.named("operations", "log-admin"));
+    }
+
+    private long append(String writer, String stream, String message) {
+        return primary.admin()
+                .with(cluster.tokens.named(writer, "log-writer"))
+                .append(stream, message, 3, 5_000)
+                .offset();
+    }
+
+    /** @return the offset of the payment */
+    private long order(int number) {
+        String order = "order-" + number;
+        append(
+                "orders",
+                order,
+                "{\"type\":\"placed\",\"customer\":\"customer-%d\",\"items\":[{\"product\":\"lamp\",\"count\":%d}],\"total\":%d.50}"
+                        .formatted(number % 7, 1 + number % 3, 24 * (1 + number % 3)));
+        append(
+                "orders",
+                "audit-orders",
+                "{\"action\":\"order.create\",\"user\":\"clerk-3\",\"order\":%d}".formatted(number));
+        return append("payments", order, "{\"type\":\"paid\",\"method\":\"card\"}");
+    }
+
+    @Test
+    void shouldFindAnOrderAndGiveAColleagueItsLink() {
+        enterAsAdministrator("");
+        page.awaitText("#entries-state", "The log has no entries yet");
+        page.picture("empty");
+        for (int number = 11; number < 17; number++) {
+            order(number);
+        }
+        long paid = order(17);
+        order(18);
+        browser.navigate().refresh();
+        page.awaitText("#caller", "operations, valid until");
+        page.awaitText("#health", "Healthy");
+        page.awaitText("#streams", "order-*");
+        page.click("#entries li:nth-child(6) button");
+        page.awaitText("#entries pre", "\"product\": \"lamp\"");
+        page.look("console");
+
+        page.click("#entries li:nth-child(4) .stream");
+        page.awaitOffsets(paid, paid - 2);
+        page.click("#copy-link");
+        String link = page.find("#entries-command").getDomProperty("value");
+        assertThat(link).isEqualTo(secondary.url() + "/#entries?stream=order-17");
+
+        browser.switchTo().newWindow(WindowType.TAB);
+        enter(link.substring(link.indexOf('#')), cluster.tokens.named("support", "log-reader:order-*"));
+        page.awaitOffsets(paid, paid - 2);
+    }
+
+    @Test
+    void shouldDownloadWhatOneServiceHasRecordedInARangeOfTime(@TempDir Path downloads) throws IOException {
+        append("orders", "audit-orders", "too early");
+        LocalDateTime since = nextSecond();
+        long first = append("orders", "audit-orders", "{\"id\":12345678901234567890}");
+        append("payments", "audit-orders", "another service");
+        long last = append("orders", "order-1", "Zoë\non two lines");
+        LocalDateTime until = nextSecond();
+        append("orders", "audit-orders", "too late");
+        browser.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        enterAsAdministrator("");
+        page.awaitText("#entries", "too late");
+
+        page.fill("#since", since);
+        page.fill("#until", until);
+        page.find("#by").sendKeys("orders");
+        page.click("#download");
+
+        page.awaitOffsets(last, first);
+        page.awaitText("#downloaded", "Saved 2 entries as log_orders_");
+        Path file = downloads.resolve(page.find("#downloaded").getText().replaceAll(".* as |\\.$", ""));
+        await().until(() -> Files.exists(file));
+        assertThat(Files.readAllLines(file))
+                .satisfiesExactly(
+                        line -> assertThat(line)
+                                .startsWith("{\"offset\":" + first)
+                                .contains("12345678901234567890"),
+                        line -> assertThat(line).contains("Zoë\\non two lines", "\"by\":\"orders\""));
+    }
+
+    private static LocalDateTime nextSecond() {
+        Instant second = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
+        await().until(() -> Instant.now().isAfter(second));
+        return LocalDateTime.ofInstant(second, ZoneId.systemDefault());
+    }
+
+    @Test
+    void shouldShowWhyAConsumerFailsAndRetryDismissAndRewindIt() {
+        List<Long> handled = new CopyOnWriteArrayList<>();
+        AtomicBoolean isMended = new AtomicBoolean();
+        long bad = order(1);
+        try (LogClient log = LogClient.builder(secondary.url())
+                .sslContext(cluster.trust)
+                .token(() -> cluster.tokens.of("log-admin"))
+                .build()) {
+            log.consume("billing", "order-*", new ConsumerOptions().attempts(2), entry -> {
+                if (entry.message().contains("paid") && !isMended.get()) {
+                    throw new IllegalStateException("no account for <b>card</b>");
+                }
+                handled.add(entry.offset());
+            });
+            enter("#consumers", cluster.tokens.named("billing-team", "log-consumer:billing", "log-reader:order-*"));
+            page.awaitText("tbody .problem", "Has set aside 1 failed entry");
+            page.click("tbody .failed a");
+            page.awaitText("#failed", "no account for <b>card</b>");
+            page.look("consumer");
+            page.click("#failed a");
+            page.awaitText("#entries pre", "\"type\": \"paid\"");
+            browser.navigate().back();
+
+            isMended.set(true);
+            page.click("#retry");
+            page.confirm("Retry 1 failed entry?");
+            page.awaitText("#failed-title", "No entry is set aside");
+            assertThat(handled).containsExactly(bad - 2, bad);
+
+            // An entry that fails while the question is open is not dismissed with the others.
+            isMended.set(false);
+            order(2);
+            page.awaitText("#failed", "of order-2");
+            page.click("#dismiss");
+            order(3);
+            await().atMost(Duration.ofSeconds(30))
+                    .until(() -> new Consumers(log).reports().get(0).failed() == 2);
+            page.confirm("Dismiss 1 failed entry?");
+            page.awaitText("#changed", "done at");
+            page.awaitText("#failed li:only-child", "of order-3");
+            assertThat(new Consumers(log).reports().get(0).failed()).isOne();
+
+            isMended.set(true);
+            page.find("#rewind-offset").sendKeys(Long.toString(bad), Keys.ENTER);
+            page.confirm("also those that it has handled");
+            await().atMost(Duration.ofSeconds(30)).until(() -> handled.size() == 4 + 5);
+            assertThat(handled.get(4)).isEqualTo(bad);
+        }
+    }
+
+    @Test
+    void shouldSayWhichNodeIsUnhealthyAndSinceWhen() {
+        for (int number = 1; number < 9; number++) {
+            order(number);
+        }
+        enterAsAdministrator("");
+        page.awaitText("#health", "Healthy");
+        Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+
+        primary.node().kill();
+
+        String host = primary.url().replace("https://", "");
+        page.awaitText("#health", host + " is not healthy");
+        page.click("#health");
+        page.awaitText("#nodes .bad", host + "\nunreachable since ");
+        page.awaitText("#nodes .bad", "connection refused");
+        page.awaitText("#events", host + " stopped answering");
+        assertThat(Instant.parse(page.find("#events time").getDomAttribute("datetime")))
+                .isBetween(before, Instant.now());
+        secondary.admin().append("order-9", "after the fail-over", 2, 5_000);
+        page.awaitText("#log .end", "end 25");
+        assertThat(page.find("#nodes .bad").getText()).as("the new primary knows no lag").doesNotContain("behind");
+        page.look("cluster");
+    }
+
+    @Test
+    void shouldOfferALimitedTokenOnlyWhatItMayDoAndCauseNoRefusal() {
+        long paid = order(1);
+        append("billing", "consumer:billing", "{\"streams\":\"invoice-*\",\"next\":0}");
+        String refused = missingRoles();
+        enter("", cluster.tokens.named("<b>support", "log-reader:order-*", "log-reader:consumer:*"));
+
+        page.awaitOffsets(paid, paid - 2);
+        page.awaitText("#caller", "<b>support");
+        assertThat(page.find("#streams").getText()).doesNotContain("audit", "whole log");
+        assertThat(page.find("#open-append").isDisplayed()).isFalse();
+        browser.get(secondary.url() + "/#entries?stream=audit-orders");
+        page.awaitText("#entries-state", "Your token may not read audit-orders");
+        browser.get(secondary.url() + "/#consumers?name=billing");
+        page.awaitText("#may-not-change", "log-consumer:billing");
+        page.awaitText("tbody .lag", "the token may not read its streams");
+        assertThat(page.find("#rewind").isDisplayed()).isFalse();
+        page.click("#to-cluster");
+        page.awaitText("#lead", "is the primary");
+        assertThat(page.find("#operate").isDisplayed()).isFalse();
+
+        assertThat(missingRoles()).isEqualTo(refused);
+    }
+
+    private String missingRoles() {
+        return secondary
+                .admin()
+                .get("/metrics")
+                .body()
+                .lines()
+                .filter(line -> line.contains("missing-role"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    @Test
+    void shouldSayThatATokenHasExpiredAndForgetATokenOnRequest() {
+        long paid = order(1);
+        enter("#entries?stream=order-1", cluster.tokens.of("log-admin", Tokens.ISSUER, Duration.ofMinutes(-10)));
+        page.awaitText("#token-problem", "The token expired at");
+        page.look("expired");
+
+        page.fill("#token", " Bearer " + cluster.tokens.of("log-reader"));
+        page.find("#token").sendKeys(Keys.ENTER);
+        page.awaitOffsets(paid, paid - 2);
+
+        page.click("#caller summary");
+        page.awaitText("#roles", "log-reader");
+        page.click("#forget");
+        page.awaitText("#token-form", "requires a bearer token");
+        assertThat(browser.executeScript("return sessionStorage.length")).isEqualTo(0L);
+    }
+}

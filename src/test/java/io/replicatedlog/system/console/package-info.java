@@ -1,0 +1,2 @@
+/** The console in a real browser. */
+package io.replicatedlog.system.console;
