@@ -8,6 +8,7 @@ import threading
 import time
 from datetime import datetime, timedelta, timezone
 
+import httpx
 import pytest
 
 from replicated_log import AsyncLog, ConflictError, Log, RefusedError, UnavailableError
@@ -235,3 +236,11 @@ def test_a_follower_can_be_cancelled_at_any_moment_of_its_start(log):
             return task.cancelled()
 
     assert all(asyncio.run(cancel_after(turns)) for turns in range(1, 20))
+
+
+def test_does_not_let_a_body_wait_behind_its_headers(log):
+    log.append("a", 1)
+    answer = log._http.get().handle_request(httpx.Request("GET", os.environ["REPLICATEDLOG_URL"] + "/api/v1/cluster"))
+
+    assert answer.extensions["network_stream"].get_extra_info("socket").getsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY)
+    answer.close()

@@ -1,5 +1,6 @@
 // Compares the client with a bare loop of fetch, and reads the stream "million". ClientsBenchmark runs it.
 
+import { readFileSync } from 'node:fs';
 import { Log } from '../../../clients/node/dist/index.js';
 
 async function rate(append) {
@@ -19,7 +20,9 @@ for (let round = 0; round < 12; round++) {
 }
 console.log(`${median(rates).toFixed(0)} appends/s, ${median(ratios).toFixed(2)} of a bare loop`);
 
+// Not resourceUsage, whose peak begins with that of the parent process.
+const peakKb = () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync('/proc/self/status', 'utf8'))[1]);
 let count = 0;
 for await (const entry of log.read('million')) {
-  if (++count === 100_000 || count === 1_000_000) console.log(`at most ${process.resourceUsage().maxRSS >> 10} MB until entry ${count} of ${entry.stream}`);
+  if (++count === 100_000 || count === 1_000_000) console.log(`at most ${peakKb() >> 10} MB until entry ${count} of ${entry.stream}`);
 }

@@ -1,13 +1,15 @@
 """Compares the client with a bare loop of httpx, and reads the stream "million". ClientsBenchmark runs it."""
 
 import os
-import resource
+import re
 import statistics
 import time
+from pathlib import Path
 
 import httpx
 
 from replicated_log import Log
+from replicated_log._settings import send_at_once
 
 
 def rate(append):
@@ -17,7 +19,8 @@ def rate(append):
     return 500 / (time.monotonic() - began)
 
 
-with Log.from_env() as log, httpx.Client(trust_env=False) as bare:
+# Without the hook, an older httpx would make 23 appends a second.
+with Log.from_env() as log, httpx.Client(trust_env=False, event_hooks={"response": [send_at_once]}) as bare:
     url = os.environ["REPLICATEDLOG_URL"] + "/api/v1/streams/a"
     rounds = [
         (rate(lambda: log.append("a", "x" * 100)), rate(lambda: bare.post(url, json={"message": "x" * 100}).json()))
@@ -28,4 +31,6 @@ with Log.from_env() as log, httpx.Client(trust_env=False) as bare:
 
     for count, _ in enumerate(log.read("million"), 1):
         if count in (100_000, 1_000_000):
-            print(f"at most {resource.getrusage(resource.RUSAGE_SELF).ru_maxrss // 1024} MB until entry {count}")
+            # Not getrusage, whose peak begins with that of the parent process.
+            peak = int(re.search(r"VmHWM:\s*(\d+)", Path("/proc/self/status").read_text())[1])
+            print(f"at most {peak // 1024} MB until entry {count}")

@@ -185,6 +185,7 @@ class Log:
             return self._call(step)
         response = self._http.get().handle_request(step.request)
         try:
+            _settings.send_at_once(response)
             response.read()
         finally:
             response.close()

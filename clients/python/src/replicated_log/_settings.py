@@ -1,8 +1,10 @@
 """What both clients make of their arguments."""
 
 import os
+import socket
 import ssl
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, Generic
 
 import httpx
@@ -25,6 +27,12 @@ def transport(ca_file: str | os.PathLike[str] | None) -> dict[str, Any]:
         raise ValueError(f"{ca_file} is no readable PEM file with certificates: {error}") from None
     # Each follower holds a connection, so their number has no limit. A node closes an idle one after 75 s.
     return {"verify": context, "limits": httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=60)}
+
+
+def send_at_once(response: httpx.Response) -> None:
+    """An older httpx, such as 0.23, lets the body of each further request on this connection wait 40 ms behind its headers."""
+    with suppress(OSError):  # the connection has ended
+        response.extensions["network_stream"].get_extra_info("socket").setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
 
 class PerProcess(Generic[T]):

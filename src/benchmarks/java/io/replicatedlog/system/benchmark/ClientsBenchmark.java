@@ -13,11 +13,25 @@ import org.junit.jupiter.api.Test;
 /** Measures the clients for Python and Node at the primary of three nodes, after {@code .ci/clients build}. Not a test. */
 class ClientsBenchmark {
 
+    private static final int READS = 1_000;
+
     @Test
     void shouldMeasureBothClients() throws Exception {
         try (LibertyCluster cluster = LibertyCluster.start("bench-clients", 2, Map.of("JVM_ARGS", ""))) {
             for (int i = 0; i < 100; i++) {
                 cluster.primary().client().post("/api/v1/streams/million", LogClient.bulk("x".repeat(100), 10_000, 2));
+            }
+            cluster.primary().client().post("/api/v1/streams/hundred", LogClient.bulk("x".repeat(100), 100, 2));
+            for (String stream : List.of("hundred", "million", "hundred", "million")) {
+                long startNs = System.nanoTime();
+                for (int i = 0; i < READS; i++) {
+                    assertThat(cluster.primary()
+                                    .client()
+                                    .get("/api/v1/streams/" + stream + "?order=newest&limit=20")
+                                    .status())
+                            .isEqualTo(200);
+                }
+                say("the newest 20 entries of a %s: %.2f ms", stream, (System.nanoTime() - startNs) / 1e6 / READS);
             }
             for (String command : List.of(
                     Program.python() + " -B src/benchmarks/clients/measure.py",
