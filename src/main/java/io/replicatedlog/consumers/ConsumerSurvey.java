@@ -209,17 +209,17 @@ public final class ConsumerSurvey {
             long stored = position.number("failed");
             int records = streams.countEntries(FAILED + name, from, MAX_COUNTED);
             long left = records == 0 ? 0 : records - erasedRecords(from);
-            if (left >= stored || left == records || records == MAX_COUNTED || mayLackRecords(from, records)) {
+            if (left >= stored || left == records || records == MAX_COUNTED || mayLackRecords(from)) {
                 return Math.max(stored, left);
             }
             keeper.append(POSITIONS + name, position.copy("failed", left), position.offset() + 1);
             return left;
         }
 
-        private boolean mayLackRecords(long from, int records) {
+        private boolean mayLackRecords(long from) {
             try {
                 streams.named(FAILED + name).withErased().page(from, 1, 1);
-                return from == 0 && records == 0 && log.start() > 0; // from 0, a forgotten stream reports no trim
+                return false;
             } catch (TrimmedException e) {
                 return true;
             }

@@ -384,7 +384,9 @@ class ConsoleIT {
                 """, entry);
 
         assertThat(refusal).isEqualTo("The consumer has moved meanwhile");
-        assertThat(cluster.primary().client().messages("consumer:busy")).hasSize(3).endsWith(position);
+        assertThat(cluster.primary().client().messages("consumer:busy"))
+                .hasSize(3)
+                .endsWith(position);
         appendTo("consumer:busy", "{\"deleted\":true}");
     }
 
@@ -418,7 +420,8 @@ class ConsoleIT {
                     .collect(joining());
             assertThat(client.send(client.request("/api/v1/append?w=3")
                                     .header("Content-Type", "application/x-ndjson")
-                                    .POST(HttpRequest.BodyPublishers.ofString(lines)).build())
+                                    .POST(HttpRequest.BodyPublishers.ofString(lines))
+                                    .build())
                             .status())
                     .isEqualTo(200);
         }

@@ -239,7 +239,9 @@ class ConsoleTasksIT {
                 .isBetween(before, Instant.now());
         secondary.admin().append("order-9", "after the fail-over", 2, 5_000);
         page.awaitText("#log .end", "end 25");
-        assertThat(page.find("#nodes .bad").getText()).as("the new primary knows no lag").doesNotContain("behind");
+        assertThat(page.find("#nodes .bad").getText())
+                .as("the new primary knows no lag")
+                .doesNotContain("behind");
         page.look("cluster");
     }
 

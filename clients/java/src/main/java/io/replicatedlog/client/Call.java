@@ -144,7 +144,7 @@ final class Call {
      * an append unknown.
      */
     LogException exception(Throwable thrown) {
-        Throwable cause = unwrap(thrown);
+        Throwable cause = NoAnswer.unwrap(thrown);
         if (cause instanceof LogException known) {
             return known;
         }
@@ -220,16 +220,12 @@ final class Call {
     }
 
     private void handleFailure(int node, Throwable thrown, long tookMs, boolean mayHaveBeenStored) {
-        Throwable failure = unwrap(thrown);
+        Throwable failure = NoAnswer.unwrap(thrown);
         String why = failure instanceof CancellationException ? NoAnswer.TIME_OUT : NoAnswer.cause(failure);
         hasLostNode = true;
         silences += failure instanceof CancellationException ? 1 : 0;
         nodes.route().failed(node, nodes.time().nowMs(), 0, tookMs);
         retry(node, false, why, mayHaveBeenStored || isSent(failure));
-    }
-
-    static Throwable unwrap(Throwable thrown) {
-        return NoAnswer.unwrap(thrown);
     }
 
     private static boolean isSent(Throwable failure) {

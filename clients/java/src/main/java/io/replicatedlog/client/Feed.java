@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -162,7 +163,7 @@ public class Feed {
     private CompletableFuture<FeedPage> all() {
         return page(Bookmark.START, MAX_PAGE_ENTRIES, Level.LINEARIZABLE)
                 .thenCompose(first -> rest(first, first, new ArrayList<>(), false)
-                        .exceptionallyCompose(failure -> Call.unwrap(failure) instanceof RefusedException refused
+                        .exceptionallyCompose(failure -> NoAnswer.unwrap(failure) instanceof RefusedException refused
                                         && refused.type().equals("trimmed")
                                 ? all()
                                 : CompletableFuture.failedFuture(failure)));

@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.Reply;
@@ -71,7 +72,7 @@ final class LogReader {
         Completions own = completions.get();
         CallStage<T> stage = new CallStage<>(own);
         fetched.whenComplete((value, failure) -> {
-            own.decide(stage, value, Call.unwrap(failure));
+            own.decide(stage, value, NoAnswer.unwrap(failure));
             own.publish(() -> {});
         });
         return stage;
