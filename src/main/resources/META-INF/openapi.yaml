@@ -1705,13 +1705,13 @@ components:
           type: array
           items: { type: string }
           description: The names and prefixes of the streams that this node protects as the primary; absent before 0.5.0
-        caller: { $ref: "#/components/schemas/Caller" }
         mayBeLost:
           type: string
           description: What the last start of the primary may have lost, and why; absent if nothing
         secondaries:
           type: array
           items: { $ref: "#/components/schemas/SecondaryOfPrimary" }
+        caller: { $ref: "#/components/schemas/Caller" }
 
     LeadershipChange:
       type: object

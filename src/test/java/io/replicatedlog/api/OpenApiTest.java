@@ -77,6 +77,7 @@ class OpenApiTest {
             entry("SecondaryOfPrimary", ClusterDocuments.SecondaryOfPrimary.class),
             entry("Streams", StreamsResource.ListDocument.class),
             entry("Quorum", ClusterDocuments.QuorumDocument.class),
+            entry("Caller", ClusterDocuments.CallerDocument.class),
             entry("Storage", ClusterDocuments.StorageDocument.class));
 
     private static final Optional<Members> MEMBERS =
