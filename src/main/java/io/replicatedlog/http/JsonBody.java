@@ -47,7 +47,9 @@ public final class JsonBody {
 
     private static final char REPLACEMENT = '\uFFFD';
 
-    private static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
+    /** The node limits a body itself; newer releases of Parsson would refuse more than 15 million characters. */
+    private static final JsonParserFactory PARSERS =
+            Json.createParserFactory(Map.of("org.eclipse.parsson.maxParsingLimit", Integer.MAX_VALUE));
 
     private JsonBody() {}
 

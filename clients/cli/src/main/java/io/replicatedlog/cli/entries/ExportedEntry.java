@@ -16,7 +16,9 @@ import java.util.Map;
  */
 public record ExportedEntry(String stream, String message) {
 
-    private static final JsonParserFactory PARSERS = Json.createParserFactory(Map.of());
+    /** Parsson refuses more than 15 million characters by default, and a message may have more. */
+    private static final JsonParserFactory PARSERS =
+            Json.createParserFactory(Map.of("org.eclipse.parsson.maxParsingLimit", Integer.MAX_VALUE));
 
     /** JSON needs up to six bytes for a byte of a message. */
     private static final int MAX_ESCAPE_BYTES = 6;

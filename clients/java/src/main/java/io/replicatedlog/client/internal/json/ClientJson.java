@@ -17,6 +17,9 @@ import java.util.Optional;
 /** Parses and builds JSON with the application's provider of JSON Processing. Thread-safe. */
 public final class ClientJson {
 
+    /** Parsson refuses more than 15 million characters by default. A page of entries may have more, and the node limits it. */
+    private static final Map<String, ?> ANY_LENGTH = Map.of("org.eclipse.parsson.maxParsingLimit", Integer.MAX_VALUE);
+
     /** {@code null} before the first use. Kept, because each search for a provider reads the class path. */
     private static volatile Factories found;
 
@@ -24,8 +27,8 @@ public final class ClientJson {
 
         static Factories of(JsonProvider provider) {
             return new Factories(
-                    provider.createReaderFactory(Map.of()),
-                    provider.createParserFactory(Map.of()),
+                    provider.createReaderFactory(ANY_LENGTH),
+                    provider.createParserFactory(ANY_LENGTH),
                     provider.createBuilderFactory(Map.of()));
         }
     }
