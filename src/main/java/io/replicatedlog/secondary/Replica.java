@@ -262,7 +262,7 @@ public final class Replica {
             incarnation = matchedLog.incarnation();
             refill.start(batch.end(), incarnation);
             primaryEnd = OptionalLong.of(batch.end());
-            holdings = Optional.of(batch.holdings());
+            holdings = Optional.of(holdings.map(batch.holdings()::after).orElseGet(batch::holdings));
         }
 
         // Force without the monitor, so that votes and other batches do not wait for the disk.

@@ -193,4 +193,15 @@ class ReplicaVoteTest extends ReplicaFixture {
         String every = "emptied with ";
         assertThat(notified).containsExactly("voted in 5 with ", every + "ab", every);
     }
+
+    @Test
+    void shouldNotForgetAnAcknowledgedOffsetAtALateBatch() {
+        receive(batch(FIRST, 0, 0, "ab"));
+        receive(batch(FIRST, 1, 2, "").acknowledged(2));
+
+        receive(batch(FIRST, 1, 2, "").acknowledged(1));
+        receive(batch(FIRST, 1, 2, ""));
+
+        assertThat(replica.position().known()).contains(new Holdings(FIRST, 0, Map.of(NODE, 2L)));
+    }
 }

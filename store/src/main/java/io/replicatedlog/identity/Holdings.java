@@ -1,5 +1,6 @@
 package io.replicatedlog.identity;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
@@ -11,6 +12,16 @@ import java.util.UUID;
  * @param ends by node id, the offset below which the node had acknowledged everything
  */
 public record Holdings(Epoch currentEpoch, long start, Map<UUID, Long> ends) {
+
+    /** Keeps the higher offsets that were received before in this epoch, because batches may arrive out of order. */
+    public Holdings after(Holdings received) {
+        if (!received.currentEpoch.equals(currentEpoch)) {
+            return this;
+        }
+        Map<UUID, Long> highest = new HashMap<>(ends);
+        received.ends.forEach((node, end) -> highest.merge(node, end, Math::max));
+        return new Holdings(currentEpoch, start, highest);
+    }
 
     /**
      * Returns whether a node lacks entries that it had acknowledged. A node that follows a later epoch may have
