@@ -89,7 +89,7 @@ class OnlyTheJarIT {
                     "REPLICATEDLOG_TOKEN_FILE= replicated-log status || echo $?", "replicated-log: …token…\n1"));
             cook(new Recipe(
                     "REPLICATEDLOG_CACERT= replicated-log status || echo $?",
-                    "replicated-log: …unknown authority (see --cacert)…\n1"));
+                    "replicated-log: …unknown authority (name that authority in --cacert…\n1"));
             cook(new Recipe(
                     "! echo | REPLICATEDLOG_URL=" + url(0) + " replicated-log append -w 9",
                     "replicated-log: Line 1 failed: …"));

@@ -70,7 +70,7 @@ class SecureManualIT {
         cook(
                 "ls prod/*/data/identity | wc -l; grep -h CWWKO0219I .replicated-log/*/*/logs/messages.log | grep -vc ssl || :",
                 "3\n0");
-        cook("grep -hE 'ERROR|CWPKI....[EW]' localhost-*.log || :", "");
+        cook("grep -hE 'ERROR|CWPKI....[EW]:' localhost-*.log || :", "");
     }
 
     /** The machines of that page do not exist, so its commands use the running nodes after the first step. */

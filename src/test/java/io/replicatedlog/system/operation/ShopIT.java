@@ -240,7 +240,9 @@ class ShopIT {
         for (Path folder : List.of(FILES.resolve("node1"), FILES.resolve("node2"), FILES.resolve("node3"), auditor)) {
             assertThat(filesWith(price, folder)).isEmpty();
         }
-        cook(new Recipe(place + "; curl -s http://localhost:8180/orders/gone", "exists already\n[]"));
+        cook(new Recipe(
+                place + "; curl -s http://localhost:8180/orders/gone",
+                "exists already\nEvents of the order are erased, so its state is unknown"));
         cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/next; ship next", "placed\nshipped"));
         assertThat(run(seal + "; " + audit.formatted("verify") + urls))
                 .containsPattern(

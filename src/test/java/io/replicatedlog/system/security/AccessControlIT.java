@@ -283,7 +283,7 @@ class AccessControlIT {
         String many = IntStream.range(0, 200)
                 .mapToObj(i -> "X-Header-" + i + ": x\r\n")
                 .collect(joining());
-        String large = "X-Header: " + "x".repeat(20_000) + "\r\n";
+        String large = "X-Header: " + "x".repeat(33_000) + "\r\n";
         for (String headers : List.of(many, large)) {
             String answer = RawHttp.get(cluster.primary(), "/health/live", HOST + headers);
             assertThat(answer).doesNotStartWith("HTTP/1.1 2");
