@@ -1,5 +1,6 @@
 package io.replicatedlog;
 
+import io.replicatedlog.channel.Channels;
 import io.replicatedlog.election.ElectionMeters;
 import io.replicatedlog.heartbeat.HeartbeatClients;
 import io.replicatedlog.heartbeat.Heartbeats;
@@ -39,7 +40,8 @@ import java.util.concurrent.Executor;
 /**
  * Runs the {@link ReplicatedLogNode} of this server on the platform. It submits a task for each secondary to the
  * {@link ManagedExecutorService}. The task sends what that secondary lacks, through a MicroProfile REST client with
- * {@code @Retry} and {@code @Timeout}: {@link io.replicatedlog.protocol.PeerClient}.
+ * {@code @Retry} and {@code @Timeout}: {@link io.replicatedlog.protocol.PeerClient} for single calls, and
+ * {@link io.replicatedlog.channel.ChannelClient} for many small batches in one call.
  */
 @ApplicationScoped
 public class ReplicationBean {
@@ -73,6 +75,9 @@ public class ReplicationBean {
 
     @Inject
     private Tracing tracing;
+
+    @Inject
+    private Channels channels;
 
     @Resource
     private ManagedExecutorService executor;
@@ -140,7 +145,7 @@ public class ReplicationBean {
         return new ReplicatedLogNode.Connections() {
             @Override
             public Peer peer(Member member) {
-                return peers.peer(member);
+                return channels.around(member, peers.peer(member));
             }
 
             @Override

@@ -78,6 +78,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("reading", List.of("runtime", "log", "threads", "time"));
         DEPENDENCIES.put("streams", List.of("reading", "log", "threads", "time"));
         DEPENDENCIES.put("protocol", List.of("calls", "identity", "log", "tracing", "tls", "settings"));
+        DEPENDENCIES.put("channel", List.of("protocol", "identity", "log", "tracing", "threads", "settings", "time"));
         DEPENDENCIES.put("heartbeat", List.of("protocol", "identity", "runtime", "tracing", "settings", "time"));
         DEPENDENCIES.put(
                 "storage", List.of("protocol", "identity", "reading", "runtime", "log", "threads", "settings", "time"));
@@ -130,6 +131,7 @@ class ArchitectureTest {
                 NODE,
                 List.of(
                         "rules",
+                        "channel",
                         "election",
                         "erasure",
                         "retention",
@@ -176,6 +178,7 @@ class ArchitectureTest {
                 List.of(
                         "rules",
                         NODE,
+                        "channel",
                         "access",
                         "metrics",
                         "http",

@@ -105,7 +105,7 @@ public final class PeerConnection implements Peer, AutoCloseable {
     }
 
     private PeerClient open() {
-        return RestClients.open(PeerClient.class, url, timeoutMs, access);
+        return RestClients.open(PeerClient.class, url, timeoutMs, timeoutMs, access);
     }
 
     private static <T> CompletionStage<T> complete(T answer) {

@@ -24,7 +24,7 @@ public final class RestClients {
      *     trusted
      */
     public static <T> T open(Class<T> api, URI node, int timeoutMs, boolean tls) {
-        return builder(node, timeoutMs, tls).build(api);
+        return builder(node, timeoutMs, timeoutMs, tls).build(api);
     }
 
     /**
@@ -32,18 +32,19 @@ public final class RestClients {
      *
      * @param access of this node: each call carries its secret, if there is one
      */
-    static <T> T open(Class<T> api, URI node, int timeoutMs, NodeConfig.Access access) {
-        RestClientBuilder builder = builder(node, timeoutMs, access.tls());
+    public static <T> T open(
+            Class<T> api, URI node, int connectTimeoutMs, int readTimeoutMs, NodeConfig.Access access) {
+        RestClientBuilder builder = builder(node, connectTimeoutMs, readTimeoutMs, access.tls());
         access.clusterSecret()
                 .ifPresent(carried -> builder.register(new Authorization(carried), ClientRequestFilter.class));
         return builder.build(api);
     }
 
-    private static RestClientBuilder builder(URI node, int timeoutMs, boolean tls) {
+    private static RestClientBuilder builder(URI node, int connectTimeoutMs, int readTimeoutMs, boolean tls) {
         return RestClientBuilder.newBuilder()
                 .baseUri(node)
-                .connectTimeout(timeoutMs, MILLISECONDS)
-                .readTimeout(timeoutMs, MILLISECONDS)
+                .connectTimeout(connectTimeoutMs, MILLISECONDS)
+                .readTimeout(readTimeoutMs, MILLISECONDS)
                 .property(RestClientTls.IS_ON, tls);
     }
 

@@ -24,6 +24,7 @@ import java.util.OptionalInt;
  * @param recordVersion the highest version of records that this node agrees to
  * @param recoveryAnswers how many votes of other nodes suffice to become primary, if an operator has set a number
  * @param access TLS and authentication
+ * @param usesChannels whether small batches may travel in long calls between nodes
  * @param warmsUp whether this node sends requests to itself once it is ready
  * @param testingApi whether {@code /api/test} exists
  * @param keepsInvalidEvents whether ingest stores broken and oversized events, unless a request says otherwise
@@ -43,6 +44,7 @@ public record NodeConfig(
         int recordVersion,
         OptionalInt recoveryAnswers,
         Access access,
+        boolean usesChannels,
         boolean warmsUp,
         boolean testingApi,
         boolean keepsInvalidEvents,

@@ -92,6 +92,7 @@ public final class NodeConfigReader {
                 number("replicatedlog.record-version", RecordFormat.VERSION, 1, RecordFormat.VERSION),
                 recoveryAnswers(most),
                 access,
+                isOn("replicatedlog.channels", true),
                 warmsUp(),
                 testingApi(),
                 keepsInvalidEvents(),
@@ -411,10 +412,13 @@ public final class NodeConfigReader {
 
     /** The default is "on" unless the server watches its files for changes, as it does in development. */
     private boolean warmsUp() {
-        String property = "replicatedlog.warm-up";
-        boolean isProduction =
-                value("UPDATE_TRIGGER").filter("disabled"::equals).isPresent();
-        String value = value(property).orElse(isProduction ? "on" : "off").strip();
+        return isOn(
+                "replicatedlog.warm-up",
+                value("UPDATE_TRIGGER").filter("disabled"::equals).isPresent());
+    }
+
+    private boolean isOn(String property, boolean byDefault) {
+        String value = value(property).orElse(byDefault ? "on" : "off").strip();
         if (!value.equals("on") && !value.equals("off")) {
             throw new ConfigurationException(property, value, "on or off");
         }

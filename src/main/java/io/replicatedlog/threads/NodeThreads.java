@@ -136,7 +136,7 @@ public class NodeThreads implements Executor, Scheduler {
         return answers;
     }
 
-    /** Threads that read the bodies of slow senders. Refuses a task while all of them are busy. */
+    /** Threads that read the bodies of slow senders, and the channel from the primary. Refuses a task while all of them are busy. */
     public Executor bodies() {
         return bodies;
     }

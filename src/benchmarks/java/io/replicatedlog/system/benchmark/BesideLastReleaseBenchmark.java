@@ -43,7 +43,7 @@ class BesideLastReleaseBenchmark {
 
     @Test
     void shouldCompareOpenLogs() throws IOException {
-        try (LibertyCluster old = start("old", LastRelease.build(Release.WITH_CONSUMERS));
+        try (LibertyCluster old = start("old", LastRelease.build(Release.last()));
                 LibertyCluster present = start("present", Map.of())) {
             List<Work> work = new ArrayList<>();
             for (LibertyCluster cluster : List.of(old, present)) {
@@ -58,6 +58,26 @@ class BesideLastReleaseBenchmark {
                 work.add(new Work("reads of 100, " + release, primary + "/api/v1/entries?limit=100", 8, "", ""));
             }
             compare(work, 2 * WARM_UP_S);
+        }
+    }
+
+    /** One cluster at a time, because new nodes need the processors for their compilers. */
+    @Test
+    void shouldCompareTheFirstMinute() throws IOException {
+        Map<String, String> released = LastRelease.build(Release.last());
+        for (boolean isOld : new boolean[] {true, false, false, true}) {
+            Map<String, String> settings =
+                    LibertyCluster.with(isOld ? released : Map.of(), Map.of("REPLICATEDLOG_WARM_UP", "on"));
+            try (LibertyCluster cluster = start(isOld ? "old" : "present", settings)) {
+                cluster.awaitAllCaughtUp();
+                Work work = new Work("", cluster.primary().url() + "/api/v1/append", 1, "", ONE);
+                say(
+                        "one connection, the first minute in quarters, %s: %s requests/s",
+                        isOld ? "last release" : "this one",
+                        IntStream.range(0, 4)
+                                .mapToObj(quarter -> Math.round(work.rate(1, 15)))
+                                .toList());
+            }
         }
     }
 
@@ -81,8 +101,7 @@ class BesideLastReleaseBenchmark {
                                 IntStream.range(1, 100).mapToObj(i -> "log-writer:kind" + i + "-*"),
                                 Stream.of("log-writer:order-*"))
                         .toArray(String[]::new));
-        try (LibertyCluster old =
-                        start("old", LibertyCluster.with(secured, LastRelease.build(Release.WITH_CONSUMERS)));
+        try (LibertyCluster old = start("old", LibertyCluster.with(secured, LastRelease.build(Release.last())));
                 LibertyCluster present = start(
                         "present",
                         LibertyCluster.with(secured, Map.of("REPLICATEDLOG_REVOKED_FILE", revoked.toString())))) {

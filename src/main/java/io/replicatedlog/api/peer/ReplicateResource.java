@@ -179,7 +179,7 @@ public class ReplicateResource {
             @QueryParam("previousEpoch") String previousEpoch,
             @QueryParam("maxBytes") String maxBytes) {
         return records(replica.committed(
-                uuid(log),
+                uuid("log", log, "a log"),
                 Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
                 Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
                 bytes(maxBytes)));
@@ -191,11 +191,11 @@ public class ReplicateResource {
         return (int) Math.min(most, Query.number("maxBytes", asked, most, 1, Integer.MAX_VALUE));
     }
 
-    private static UUID uuid(String log) {
+    static UUID uuid(String parameter, String value, String of) {
         try {
-            return UUID.fromString(Objects.requireNonNullElse(log, ""));
+            return UUID.fromString(Objects.requireNonNullElse(value, ""));
         } catch (IllegalArgumentException e) {
-            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"log\" must be the UUID of a log");
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"" + parameter + "\" must be the UUID of " + of);
         }
     }
 

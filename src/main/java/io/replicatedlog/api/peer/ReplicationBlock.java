@@ -38,6 +38,10 @@ public class ReplicationBlock {
         isOn = true;
     }
 
+    boolean isOn() {
+        return isOn;
+    }
+
     /** @return completes when the delayed calls have been answered */
     public synchronized CompletableFuture<Void> off() {
         isOn = false;

@@ -105,8 +105,12 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             Route.answering("/test/replication_block", "{\n\"Zoë\":1,\"enable\":false}", "{\"enabled\":false}"));
 
     /** The first has no body, the second exists only while a node warms up, and the third deletes the log. */
-    static final Set<String> NOT_SENT =
-            Set.of("/api/v1/internal/read-index", "/api/v1/internal/warm-up", "/api/test/clean");
+    static final Set<String> NOT_SENT = Set.of(
+            "/api/v1/internal/channel/acknowledgements",
+            "/api/v1/internal/channel/batches",
+            "/api/v1/internal/read-index",
+            "/api/v1/internal/warm-up",
+            "/api/test/clean");
 
     private static Optional<Path> otherJava;
     private static LibertyNode other;

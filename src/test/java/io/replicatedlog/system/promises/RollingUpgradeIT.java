@@ -80,6 +80,7 @@ class RollingUpgradeIT {
             assertBecomesPrimary(updated, old);
             await("the release counts as a node without protection")
                     .until(() -> updated.client().cluster().toString().contains("\"otherRules\":[\"protect\"]"));
+            await("the release has no channels").until(() -> updated.log().contains("no channel: status 404"));
             assertServeStreams(release.hasStreams() ? both : List.of(updated));
             assertBecomesPrimary(old, updated);
             assertSameMonitoring(updated, old);

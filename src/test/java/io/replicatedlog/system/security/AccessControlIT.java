@@ -184,6 +184,8 @@ class AccessControlIT {
             assertRefused(client.post("/api/v1/internal/replicate", entry), 401);
             assertRefused(client.post("/api/v1/internal/promise", vote), 401);
             assertRefused(client.get("/api/v1/internal/records?from=0"), 401);
+            assertRefused(client.post("/api/v1/internal/channel/acknowledgements?id=" + new UUID(1, 1), ""), 401);
+            assertRefused(client.post("/api/v1/internal/channel/batches?id=" + new UUID(1, 1), ""), 401);
         }
         assertThat(stranger.with(SECRET).get("/api/v1/internal/records?from=0").status())
                 .isEqualTo(200);

@@ -169,6 +169,12 @@ class BlockedThreadsIT {
                 }),
                 Named.of("a silent issuer", BlockedThreadsIT::silenceTheIssuer),
                 Named.of("blocked replication", BlockedThreadsIT::blockReplication),
+                Named.of(
+                        "slow readers of channels",
+                        () -> stall(
+                                MANY,
+                                post("/api/v1/internal/channel/acknowledgements?id=" + new UUID(1, 1))
+                                        + "Authorization: Bearer a-secret-of-the-cluster\r\nContent-Length: 0\r\n\r\n")),
                 Named.of("a frozen secondary", () -> {
                     HELD.add(other.node()::thaw);
                     other.node().freeze();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.ChannelUse;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -90,6 +91,7 @@ class TlsIT {
     void shouldReplicateOverTls() {
         assertThat(trusting.append("over TLS", 2).status()).isEqualTo(200);
         assertThat(secondary.client().messages()).contains("over TLS");
+        ChannelUse.awaitChannels(trusting, 2);
     }
 
     @Test
@@ -133,6 +135,7 @@ class TlsIT {
         secondary.launch().awaitReady();
         await().atMost(Duration.ofSeconds(60))
                 .until(() -> trusting.append("renewed", 2, 5_000).status() == 200);
+        ChannelUse.awaitChannels(trusting, 2);
         assertThat(secondary.client().append("forwarded after that", 2).status())
                 .isEqualTo(200);
     }

@@ -1,0 +1,93 @@
+package io.replicatedlog.channel;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.logging.Level.FINE;
+
+import io.replicatedlog.log.CorruptRecordException;
+import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.Batch;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.logging.Logger;
+
+/**
+ * The secondary's end of the channel. One thread reads a batch, stores it and writes the acknowledgement. A node has one
+ * primary, so a new channel ends the previous one. Thread-safe.
+ */
+final class ChannelReceiver implements AutoCloseable {
+
+    private static final Logger LOG = Logger.getLogger(ChannelReceiver.class.getName());
+
+    private final Executor threads;
+    private final AtomicReference<Channel> present = new AtomicReference<>(new Channel());
+
+    /** @param threads a channel blocks one of them while it is open */
+    ChannelReceiver(Executor threads) {
+        this.threads = threads;
+    }
+
+    /**
+     * Calls the primary back, and stores its batches until the channel ends.
+     *
+     * @param primary creates a client of the primary
+     * @param acknowledgements closed when the channel ends
+     * @param store an empty result or an exception ends the channel
+     */
+    void open(
+            UUID id,
+            Supplier<ChannelClient> primary,
+            OutputStream acknowledgements,
+            Function<Batch, Optional<Acknowledgement>> store)
+            throws IOException {
+        Channel channel = new Channel();
+        channel.answer(acknowledgements);
+        present.getAndSet(channel).close();
+        try {
+            threads.execute(() -> run(channel, id, primary, store));
+        } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+            LOG.log(FINE, "No thread is free for a channel", e);
+            channel.close();
+        }
+    }
+
+    private static void run(
+            Channel channel,
+            UUID id,
+            Supplier<ChannelClient> primary,
+            Function<Batch, Optional<Acknowledgement>> store) {
+        try (channel) {
+            callBack(channel, id, primary);
+            while (true) {
+                Optional<Acknowledgement> answer = store.apply(Batch.decode(channel.receive()));
+                if (answer.isEmpty()) {
+                    return;
+                }
+                channel.send(Frames.of(answer.get()));
+            }
+        } catch (IOException | CorruptRecordException | RuntimeException e) {
+            LOG.log(FINE, "The channel from the primary has ended", e);
+        }
+    }
+
+    private static void callBack(Channel channel, UUID id, Supplier<ChannelClient> primary) throws IOException {
+        try {
+            channel.call(primary.get(), client -> client.batches(id));
+            channel.receive();
+        } catch (IOException | RuntimeException e) {
+            channel.send(ChannelPeer.describe(e).getBytes(UTF_8));
+            throw e;
+        }
+        channel.send(new byte[0]);
+    }
+
+    @Override
+    public void close() {
+        present.get().close();
+    }
+}

@@ -1,0 +1,295 @@
+package io.replicatedlog.channel;
+
+import static io.replicatedlog.channel.Samples.frames;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
+import io.opentelemetry.context.Context;
+import io.replicatedlog.channel.Samples.Written;
+import io.replicatedlog.identity.Member;
+import io.replicatedlog.protocol.Acknowledgement;
+import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.protocol.MismatchException;
+import io.replicatedlog.protocol.UnaskedPeer;
+import io.replicatedlog.time.ManualTime;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+
+class ChannelPeerTest {
+
+    private static final Batch SMALL = Samples.batch(100);
+    private static final Acknowledgement BY_CALL = new Acknowledgement(new UUID(0, 3), 1, 0);
+    private static final Acknowledgement BY_CHANNEL = new Acknowledgement(new UUID(0, 3), 2, 0);
+    private static final byte[] EMPTY = {};
+    private static final byte[] ANSWER = frames(Frames.of(BY_CHANNEL));
+    private static final int HOUR_MS = 3_600_000;
+
+    private final ManualTime time = new ManualTime();
+    private final List<Secondary> openings = new ArrayList<>();
+
+    private RuntimeException refusal;
+    private int singleCalls;
+    private boolean isBuffered;
+
+    private final ChannelPeer peer = new ChannelPeer(
+            new Member(URI.create("http://secondary:8080")),
+            new UnaskedPeer() {
+                @Override
+                public CompletionStage<Acknowledgement> replicate(Batch batch) {
+                    singleCalls++;
+                    return refusal == null
+                            ? CompletableFuture.completedFuture(BY_CALL)
+                            : CompletableFuture.failedFuture(refusal);
+                }
+
+                @Override
+                public void abort() {}
+            },
+            Secondary::new,
+            time,
+            time);
+
+    /** The other end of one channel. A read without a byte times out, unless the secondary has ended the call. */
+    private final class Secondary extends InputStream implements ChannelClient {
+        final Written batches = new Written();
+        final Queue<Byte> unread = new ArrayDeque<>();
+        UUID id;
+        boolean hasEnded;
+        boolean isClosed;
+        Runnable duringRead = () -> {};
+
+        Secondary() {
+            openings.add(this);
+        }
+
+        Secondary sends(byte[] bytes) {
+            for (byte b : bytes) {
+                unread.add(b);
+            }
+            return this;
+        }
+
+        @Override
+        public InputStream acknowledgements(UUID channel) {
+            id = channel;
+            try {
+                assertThat(peer.calledBack(new UUID(0, 0), Written::new))
+                        .as("another id")
+                        .isFalse();
+                assertThat(peer.calledBack(channel, () -> batches)).isTrue();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return isBuffered ? this : sends(frames(EMPTY));
+        }
+
+        @Override
+        public InputStream batches(UUID channel) {
+            throw new AssertionError("a call of the secondary");
+        }
+
+        @Override
+        public int read() throws IOException {
+            Runnable once = duringRead;
+            duringRead = () -> {};
+            once.run();
+            if (isClosed || hasEnded && unread.isEmpty()) {
+                return -1;
+            }
+            if (unread.isEmpty()) {
+                throw new SocketTimeoutException();
+            }
+            return Byte.toUnsignedInt(unread.remove());
+        }
+
+        @Override
+        public void close() {
+            isClosed = true;
+        }
+
+        void assertEnded() {
+            assertThat(isClosed).as("the client is closed").isTrue();
+            assertThat(batches.isClosed).as("the answer is closed").isTrue();
+        }
+    }
+
+    @Test
+    void shouldSendSmallBatchesThroughTheChannel() {
+        Secondary secondary = open().sends(ANSWER).sends(ANSWER);
+
+        assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+        assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+
+        assertThat(secondary.batches.toByteArray()).isEqualTo(frames(EMPTY, SMALL.encode(), SMALL.encode()));
+        assertThat(singleCalls).isOne();
+    }
+
+    @Test
+    void shouldOpenOnlyAWhileAfterASuccess() {
+        refusal = new MismatchException(0, 0);
+        assertThatThrownBy(() -> send(SMALL)).hasCause(refusal);
+        time.advance(HOUR_MS);
+        refusal = null;
+        send(SMALL);
+        time.advance(ChannelPeer.OPEN_AFTER_MS - 1);
+        send(SMALL);
+        assertThat(openings).isEmpty();
+
+        time.advance(ChannelPeer.OPEN_AFTER_MS);
+
+        assertThat(openings).hasSize(1);
+    }
+
+    @Test
+    void shouldSendLargeAndTracedBatchesInSingleCalls() {
+        open().sends(ANSWER);
+        Span traced = Span.wrap(
+                SpanContext.create("1".repeat(32), "1".repeat(16), TraceFlags.getSampled(), TraceState.getDefault()));
+
+        assertThat(send(Samples.batch(ChannelPeer.MAX_RECORD_BYTES))).isEqualTo(BY_CALL);
+        assertThat(Context.root().with(traced).wrapSupplier(() -> send(SMALL)).get())
+                .isEqualTo(BY_CALL);
+        assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+    }
+
+    @Test
+    void shouldNotWaitForABusyChannel() {
+        List<Acknowledgement> meanwhile = new ArrayList<>();
+        open().sends(ANSWER).duringRead = () -> meanwhile.add(send(SMALL));
+
+        assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+
+        assertThat(meanwhile).containsExactly(BY_CALL);
+        assertThat(openings).hasSize(1);
+    }
+
+    @Test
+    void shouldRepeatABatchWhoseAcknowledgementBreaksOffAtAnyByte() {
+        for (int length = 0; length < ANSWER.length; length++) {
+            Secondary secondary = open().sends(Arrays.copyOf(ANSWER, length));
+            secondary.hasEnded = true;
+            time.advance(ChannelPeer.SHORT_LIFE_MS);
+
+            assertThat(send(SMALL)).isEqualTo(BY_CALL);
+
+            secondary.assertEnded();
+        }
+        assertThat(openings).as("no pause after a late end").hasSize(ANSWER.length);
+    }
+
+    @Test
+    void shouldGetTheCauseOfARefusalFromASingleCall() {
+        open().hasEnded = true;
+        refusal = new MismatchException(0, 0);
+
+        assertThatThrownBy(() -> send(SMALL)).hasCause(refusal);
+    }
+
+    /** A second call would double the time-out. A late acknowledgement would count for the next batch. */
+    @Test
+    void shouldFailAtATimeOutAndNeverReadTheLateAcknowledgement() {
+        Secondary secondary = open();
+
+        assertThatThrownBy(() -> send(SMALL)).matches(Failure::isTimeout);
+
+        assertThat(singleCalls).isOne();
+        secondary.sends(ANSWER).assertEnded();
+        assertThat(send(SMALL)).isEqualTo(BY_CALL);
+    }
+
+    @Test
+    void shouldEndTheChannelAtAnAbort() {
+        Secondary secondary = open();
+        secondary.duringRead = peer::abort;
+
+        assertThat(send(SMALL)).isEqualTo(BY_CALL);
+
+        secondary.assertEnded();
+    }
+
+    @Test
+    void shouldAcceptOneCallBack() throws IOException {
+        assertThat(peer.calledBack(open().id, Written::new)).isFalse();
+    }
+
+    @Test
+    void shouldEndAChannelOnlyWhenItIsIdle() {
+        Secondary secondary = open();
+        for (int i = 0; i < 5; i++) {
+            secondary.sends(ANSWER);
+            assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+            time.advance(ChannelPeer.IDLE_PERIOD_MS);
+        }
+        assertThat(secondary.isClosed).isFalse();
+
+        time.advance(ChannelPeer.IDLE_PERIOD_MS);
+
+        secondary.assertEnded();
+        assertThat(time.scheduled()).isZero();
+    }
+
+    @Test
+    void shouldCostLittleBehindAProxyThatBuffersAndOpenSoonAfterIt() {
+        isBuffered = true;
+        for (int ms = 0; ms < HOUR_MS; ms += 250) {
+            assertThat(send(SMALL)).isEqualTo(BY_CALL);
+            time.advance(250);
+        }
+        assertThat(openings).hasSizeBetween(10, 45).allSatisfy(Secondary::assertEnded);
+
+        isBuffered = false;
+        time.advance(5 * 60_000);
+
+        open().sends(ANSWER);
+        assertThat(send(SMALL)).isEqualTo(BY_CHANNEL);
+    }
+
+    @Test
+    void shouldSeldomTryAChannelThatOpensAndThenHangs() {
+        int timeOuts = 0;
+        for (int ms = 0; ms < HOUR_MS; ms += 250) {
+            timeOuts += peer.replicate(SMALL).toCompletableFuture().isCompletedExceptionally() ? 1 : 0;
+            time.advance(250);
+        }
+
+        assertThat(timeOuts).isBetween(10, 45);
+    }
+
+    @Test
+    void shouldSeldomTryAChannelThatEndsAtOnce() {
+        for (int ms = 0; ms < HOUR_MS; ms += 250) {
+            openings.forEach(secondary -> secondary.hasEnded = true);
+            assertThat(send(SMALL)).isEqualTo(BY_CALL);
+            time.advance(250);
+        }
+
+        assertThat(openings).hasSizeBetween(10, 45);
+    }
+
+    private Secondary open() {
+        assertThat(send(SMALL)).isEqualTo(BY_CALL);
+        time.advance(ChannelPeer.OPEN_AFTER_MS);
+        return openings.get(openings.size() - 1);
+    }
+
+    private Acknowledgement send(Batch batch) {
+        return peer.replicate(batch).toCompletableFuture().join();
+    }
+}
