@@ -30,6 +30,17 @@ class NodeConfigReaderTest {
     private static final String TWO_SECONDARIES = "http://a:8081,http://b:8082";
     private static final String NODES = "http://n1:8080,http://n2:8080,http://n3:8080";
 
+    @ParameterizedTest
+    @ValueSource(strings = {"log-eraser", "log-eraser:customer-*", "log-trimmer", "log-backup", "log-consumer:billing"})
+    void shouldGrantASubjectEachKindOfRole(String role) {
+        assertThat(read("replicatedlog.subject-roles", "a=" + role)
+                        .access()
+                        .roles()
+                        .bySubject()
+                        .get("a"))
+                .containsExactly(role);
+    }
+
     @Test
     void shouldCreateALogOfASingleNodeByDefault() {
         NodeConfig config = read();

@@ -13,6 +13,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -285,11 +286,13 @@ class ProgramTest {
         assertFailure(run("status"), "No majority");
     }
 
-    @Test
-    void shouldPreferTheTokenInAFile() throws IOException {
+    /** PowerShell writes UTF-16. */
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void shouldPreferTheTokenInAFile(String encoding) throws IOException {
         node.on("/cluster", 200, PRIMARY);
         environment.put("REPLICATEDLOG_TOKEN", "first");
-        Path file = Files.writeString(folder.resolve("token"), "\uFEFFsecond\r\n");
+        Path file = Files.writeString(folder.resolve("token"), "\uFEFFsecond\r\n", Charset.forName(encoding));
 
         run("status");
         run("status", "--token-file", file.toString());

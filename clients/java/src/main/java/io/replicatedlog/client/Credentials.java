@@ -3,6 +3,7 @@ package io.replicatedlog.client;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -27,14 +28,18 @@ public final class Credentials {
      */
     public static String token(Path file) {
         try {
-            byte[] bytes = Files.readAllBytes(file);
-            boolean hasUtf16Mark = bytes.length > 0 && (bytes[0] == (byte) 0xFF || bytes[0] == (byte) 0xFE);
-            return new String(bytes, hasUtf16Mark ? UTF_16 : UTF_8)
-                    .replace("\uFEFF", "")
-                    .strip();
+            return token(Files.readAllBytes(file));
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot read the token file " + file, e);
         }
+    }
+
+    /** As {@link #token(Path)}, for the content of such a file. */
+    public static String token(byte[] content) {
+        boolean hasUtf16Mark = content.length > 0 && (content[0] == (byte) 0xFF || content[0] == (byte) 0xFE);
+        return new String(content, hasUtf16Mark ? UTF_16 : UTF_8)
+                .replace("\uFEFF", "")
+                .strip();
     }
 
     /**
@@ -44,7 +49,16 @@ public final class Credentials {
      * @throws IllegalArgumentException if it has no certificate
      */
     public static SSLContext trusting(Path file) {
-        try (InputStream pem = Files.newInputStream(file)) {
+        try {
+            return trusting(Files.readAllBytes(file), file);
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot read the authorities in " + file, e);
+        }
+    }
+
+    /** As {@link #trusting(Path)}, for content that was read from that file before. */
+    public static SSLContext trusting(byte[] content, Path file) {
+        try (InputStream pem = new ByteArrayInputStream(content)) {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
             for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
@@ -58,9 +72,7 @@ public final class Credentials {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(null, trust.getTrustManagers(), null);
             return context;
-        } catch (IOException e) {
-            throw new UncheckedIOException("Cannot read the authorities in " + file, e);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(file + " is no PEM file with certificates: " + e.getMessage(), e);
         }
     }

@@ -1,24 +1,17 @@
 package io.replicatedlog.cli.calls;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.client.Credentials;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -124,7 +116,7 @@ public final class Connection {
     }
 
     public String tokenIn(Path file) {
-        return token(new String(bytes(file), UTF_8));
+        return token(Credentials.token(bytes(file)));
     }
 
     private static String token(String text) {
@@ -146,24 +138,10 @@ public final class Connection {
     }
 
     public SSLContext trusting(Path file) {
-        InputStream pem = new ByteArrayInputStream(bytes(file));
         try {
-            KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-            store.load(null, null);
-            for (Certificate certificate :
-                    CertificateFactory.getInstance("X.509").generateCertificates(pem)) {
-                store.setCertificateEntry("authority" + store.size(), certificate);
-            }
-            if (store.size() == 0) {
-                throw new GeneralSecurityException("it is empty");
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException | IOException e) {
-            throw new CommandFailure(file + " is no PEM file with certificates: " + e.getMessage());
+            return Credentials.trusting(bytes(file), file);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(e.getMessage());
         }
     }
 
