@@ -8,8 +8,8 @@ const log = await useTestLog({ beforeEach, after });
 test('ships a paid order once', async () => {
   await log.append('order-17', { type: 'paid' });
 
-  await ship(log, 'order-17', 'test');
-  await ship(log, 'order-17', 'test');
+  await ship(log, 'order-17');
+  await ship(log, 'order-17');
 
   const types = [];
   for await (const entry of log.read('order-17')) types.push(entry.data.type);

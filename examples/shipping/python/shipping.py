@@ -1,4 +1,4 @@
-"""Ships each paid order once, however many services try: shipping.py NAME"""
+"""Ships each paid order once, however many services try: shipping.py CONSUMER"""
 
 import signal
 import sys
@@ -7,10 +7,10 @@ import threading
 from replicated_log import Entry, Log
 
 
-def ship(log: Log, order: str, name: str) -> None:
+def ship(log: Log, order: str) -> None:
     def decision(entries: list[Entry]) -> list[object]:
         types = [entry.data["type"] for entry in entries]
-        return [{"type": "shipped", "by": name}] if "paid" in types and "shipped" not in types else []
+        return [{"type": "shipped"}] if "paid" in types and "shipped" not in types else []
 
     log.decide(order, decision)
 
@@ -19,4 +19,4 @@ if __name__ == "__main__":
     stop = threading.Event()
     signal.signal(signal.SIGTERM, lambda *_: stop.set())
     with Log.from_env() as log:
-        log.consume(sys.argv[1], "order-*", lambda entry: ship(log, entry.stream, sys.argv[1]), stop=stop)
+        log.consume(sys.argv[1], "order-*", lambda entry: ship(log, entry.stream), stop=stop)

@@ -39,7 +39,7 @@ export class ConsumersView {
     });
     $('dismiss').addEventListener('click', () => {
       const [{ name, failed }, { end }] = [this.#one, this.#listed];
-      act(`Dismiss ${failed ? entries(failed) : 'the loss'}`, `${name} never handles these entries, and no alert shows them any more. `
+      act(`Dismiss ${failed ? entries(failed) : 'the loss'}`, `The consumer ${name} never handles these entries, and no alert shows them any more. `
         + `The records stay in failed:${name}.`, () => dismiss(name, end));
     });
     $('skip').addEventListener('click', () => {
@@ -53,7 +53,7 @@ export class ConsumersView {
       try {
         const to = await target(stored.streams);
         act(`Move ${name} to offset ${to}`, to <= stored.next ? `${name} handles all its entries from there on again, also those that it has handled.`
-          : `${name} never handles its entries from offset ${stored.next} to before ${to}.`, () => rewind(name, to));
+          : `The consumer ${name} never handles its entries from offset ${stored.next} to before ${to}.`, () => rewind(name, to));
       } catch (error) {
         Object.assign($('changed'), { className: 'state bad', textContent: error.message });
       }

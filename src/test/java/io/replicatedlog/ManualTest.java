@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules for the manual as a whole. */
 class ManualTest {
@@ -21,6 +22,7 @@ class ManualTest {
     private static final Map<String, String> RUN_BY = Map.of(
             "access.md", "SecureManualIT",
             "command-line.md", "OnlyTheJarIT",
+            "first-service.md", "FirstServiceIT",
             "production.md", "SecureManualIT",
             "security.md", "SecureManualIT",
             "tutorial.md", "TutorialIT");
@@ -56,6 +58,14 @@ class ManualTest {
         assertThat(text("docs/" + page)).doesNotContain("197f5b3", "67b963b", "0b6fb25");
     }
 
+    /** The linters and {@code PackagedClientsIT} check the files. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"python/shipping.py", "python/test_shipping.py", "node/shipping.js", "node/shipping.test.js"})
+    void shouldShowTheExamplesAsTheyAre(String file) throws IOException {
+        assertThat(text("docs/first-service.md")).contains("\n" + text("examples/shipping/" + file) + "```");
+    }
+
     @Test
     void shouldHaveOneVersion() throws IOException {
         String version = Pattern.compile("<version>(.*)</version>")
@@ -69,7 +79,14 @@ class ManualTest {
                 .first()
                 .isEqualTo("## " + version);
         assertThat(text("Containerfile")).contains("image.version=\"" + version + "\"");
-        assertThat(text("docs/java-client.md")).contains("<version>" + version + "</version>");
+        assertThat(text("docs/first-service.md"))
+                .contains(
+                        "<version>" + version + "</version>",
+                        "replicated-log-" + version + ".jar",
+                        "replicated-log-" + version + ".tgz");
+        assertThat(text("clients/node/package.json")).contains("\"version\": \"" + version + "\"");
+        assertThat(text("clients/python/pyproject.toml"))
+                .contains("version = \"" + version.replace("-SNAPSHOT", ".dev0") + "\"");
         assertThat(text("docs/command-line.md")).contains("replicated-log-" + version + ".jar");
         assertThat(text("docs/upgrade.md")).contains("replicated-log " + version);
     }

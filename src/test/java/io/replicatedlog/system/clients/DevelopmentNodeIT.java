@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code replicated-log dev}, and the extension of JUnit that starts it. */
+/** {@code replicated-log dev}. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class DevelopmentNodeIT {
 
@@ -68,31 +67,5 @@ class DevelopmentNodeIT {
         builder.environment().put("REPLICATEDLOG_NODES", "https://localhost:1,https://localhost:2");
         builder.environment().put("TLS", "on");
         return builder.start();
-    }
-
-    @Test
-    void shouldGiveEachTestOfTheManualAnEmptyLog() throws IOException {
-        String test = Files.readString(Path.of("docs/testing.md")).replaceAll("(?s).*```java\n|```\n.*", "");
-        Path source = Files.writeString(
-                folder.resolve("Run.java"), test.replace("@Test", "@org.junit.jupiter.api.RepeatedTest(2)") + """
-                public class Run {
-                    public static void main(String[] arguments) {
-                        var summary = new org.junit.platform.launcher.listeners.SummaryGeneratingListener();
-                        org.junit.platform.launcher.core.LauncherFactory.create().execute(
-                                org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder.request()
-                                        .selectors(org.junit.platform.engine.discovery.DiscoverySelectors.selectClass("OrdersTest"))
-                                        .build(),
-                                summary);
-                        summary.getSummary().getFailures().forEach(failure -> failure.getException().printStackTrace());
-                        System.out.println(summary.getSummary().getTestsSucceededCount() + " passed");
-                        System.out.println(ProcessHandle.current().children().count() + " nodes");
-                    }
-                }
-                """);
-        String classPath = String.join(":", folder.toString(), System.getProperty("java.class.path"));
-        new Program(JAVA + "c", "-proc:none", "-cp", classPath, source.toString()).output();
-
-        assertThat(Program.java(classPath, "Run").with("REPLICATEDLOG_JAR", JAR).output())
-                .contains("2 passed\n0 nodes");
     }
 }

@@ -173,7 +173,7 @@ class PackagedClientsIT {
 
     /** A program that consumes must still run when its time is over. */
     @ParameterizedTest
-    @ValueSource(strings = {"python-client", "node-client", "audit", "events", "consume"})
+    @ValueSource(strings = {"python-client", "node-client", "audit", "events", "consume", "../README"})
     void shouldRunTheProgramsOfAPage(String page) throws IOException {
         pay(0, 1);
         var blocks = Pattern.compile("(?s)```(python|js)\\n(.*?)```")
@@ -188,7 +188,7 @@ class PackagedClientsIT {
                     .with("REPLICATEDLOG_URL", urls)
                     .with("REPLICATEDLOG_CACERT", cluster.stores.directory() + "/authority.pem")
                     .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("reader", "log-admin"))
-                    .output("consume".equals(page) ? 124 : 0);
+                    .output(page.matches("consume|.*README") ? 124 : 0);
             assertThat(output).doesNotContain("Error");
         });
     }

@@ -65,7 +65,7 @@ class DocumentsIT {
         "evidence, 1",
         "guarantees, 1",
         "monitoring, 1",
-        "operations, 2",
+        "operations, 3",
         "personal-data, 3",
         "positions, 1",
         "upgrade, 1"
@@ -86,7 +86,7 @@ class DocumentsIT {
                 ProcessBuilder bash = new ProcessBuilder().directory(elsewhere.toFile());
                 bash.environment().putAll(Map.of("LOG", urls.get(0), "READ", urls.get(1)));
                 bash.environment().put("REPLICATEDLOG_URL", String.join(",", urls));
-                bash.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+                bash.environment().putAll(Map.of("PYTHONDONTWRITEBYTECODE", "1", "REPLICATEDLOG_WARM_UP", "off"));
                 bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
                 recipe.cook(bash);
             }
@@ -98,7 +98,7 @@ class DocumentsIT {
 
     @Test
     void shouldRunTheFirstProgramOfTheJavaClient() throws Exception {
-        assertThat(run("Hello")).contains("appended at offset 0", "0: hello");
+        assertThat(run("Hello")).isEqualTo("order-17: placed\n");
     }
 
     /** Event sourcing with optimistic locking. */
@@ -120,10 +120,6 @@ class DocumentsIT {
                 .filter(code -> code.contains("public class " + program + " "))
                 .findFirst()
                 .orElseThrow();
-        for (int i = 0; i < cluster.nodes().size(); i++) {
-            source = source.replace(
-                    "http://localhost:808" + i, cluster.nodes().get(i).url());
-        }
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
@@ -134,7 +130,9 @@ class DocumentsIT {
                         jarOf(JsonProviderImpl.class)),
                 Files.writeString(elsewhere.resolve(program + ".java"), source).toString()));
         command.addAll(List.of(arguments));
-        return Recipe.output(new ProcessBuilder(command));
+        ProcessBuilder java = new ProcessBuilder(command);
+        java.environment().put("REPLICATEDLOG_URL", cluster.secondary(1).url());
+        return Recipe.output(java);
     }
 
     /** The jar of a library that the client needs outside of a Jakarta runtime. */

@@ -50,7 +50,7 @@ class SecureManualIT {
     @Test
     void shouldKeepServicesApart() throws Exception {
         List<Recipe> manual = Recipe.of(Path.of("docs/security.md"));
-        assertThat(manual).hasSize(6);
+        assertThat(manual).hasSize(8);
         String exports = manual.get(0)
                 .script()
                 .lines()
