@@ -114,7 +114,7 @@ class OnlyTheJarIT {
         runRestoredLog();
     }
 
-    /** Follows {@code docs/audit.md} as a reader who can reach only a secondary. */
+    /** Follows {@code docs/audit.md} as a reader who can reach only a secondary, for the orders of this log. */
     private void audit() throws Exception {
         cook(new Recipe("replicated-log status | awk '$2 == \"secondary\" {url = $1} END {print url}' >secondary", ""));
         String url = Files.readString(folder.resolve("secondary")).strip();
@@ -122,7 +122,9 @@ class OnlyTheJarIT {
         String auditor = "export REPLICATEDLOG_TOKEN_FILE=reader-token REPLICATEDLOG_URL=" + url + "\n";
         List<Recipe> page = Recipe.of(Path.of("docs/audit.md"));
         for (Recipe recipe : page.subList(1, 3)) { // from the first seal to a receipt
-            cook(new Recipe(auditor + recipe.script(), recipe.output()));
+            cook(new Recipe(
+                    auditor + recipe.script().replace("audit-*", "order-*"),
+                    recipe.output().replace("audit-*", "order-*")));
         }
     }
 

@@ -128,6 +128,10 @@ final class Erase implements Callable<Integer> {
                 .reached("the messages are hidden, but files may still have them; repeat the command with --wait");
         if (!isJson) {
             shell.print(done);
+            if (isWaiting) {
+                shell.print(
+                        "Waiting for the nodes' files. By default, a node rewrites them at most every five minutes");
+            }
         }
         List<String> nodes = NodeStates.nodesOf(state.body());
         Map<String, NodeStorage> storages = storages(calls, nodes, last);

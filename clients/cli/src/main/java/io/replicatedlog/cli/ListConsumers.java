@@ -50,7 +50,8 @@ final class ListConsumers implements Callable<Integer> {
             if (isJson) {
                 consumers.forEach(consumer -> out.write(json(consumer, outage(consumer, all))));
             } else {
-                Table table = new Table("CONSUMER", "STREAMS", "OWNER", "POSITION", "GENERATION", "UNREAD", "PROBLEM");
+                Table table =
+                        new Table("CONSUMER", "STREAMS", "OWNER", "POSITION", "GENERATION", "UNREAD-AGE", "PROBLEM");
                 consumers.forEach(consumer -> add(consumer, outage(consumer, all), table));
                 table.writeTo(out);
             }

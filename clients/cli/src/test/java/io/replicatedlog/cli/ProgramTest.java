@@ -349,6 +349,26 @@ class ProgramTest {
     }
 
     @Test
+    void shouldWarnBeforeItPromotesANodeWithOtherRules() {
+        node.on("/cluster", 200, PRIMARY.replace("'lag':5", "'lag':5,'otherRules':['protect']"))
+                .on("/cluster/primary", 200, "{}");
+
+        assertThat(run("promote", "http://b").err()).contains("http://b has other rules", "(protect)");
+        assertThat(run("promote", "http://c").err()).isEmpty();
+    }
+
+    @Test
+    void shouldSayThatANodeIsTooOldForARead() {
+        node.on("/cluster", 200, PRIMARY)
+                .on(
+                        "/entries",
+                        400,
+                        "{'type':'urn:replicated-log:problem:bad-request','detail':'Unknown parameter \\'order\\''}");
+
+        assertFailure(run("read", "--last", "2"), "(a node is older than 0.5.0)");
+    }
+
+    @Test
     void shouldWaitUntilASecondaryHasTrimmed() {
         node.on("/trim", 200, "{'start':5}")
                 .on("/cluster/primary", 200, PRIMARY.replace("'start':0", "'start':2"))
