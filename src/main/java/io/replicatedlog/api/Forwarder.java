@@ -1,8 +1,10 @@
 package io.replicatedlog.api;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.http.BadRequestProblem;
+import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.protocol.Failure;
@@ -14,6 +16,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -112,7 +116,22 @@ public class Forwarder {
         for (String header : ANSWERED) {
             answer.headers().firstValue(header).ifPresent(value -> headers.put(header, value));
         }
-        return new Answer(answer.statusCode(), headers, answer.body());
+        return fromNode(new Answer(answer.statusCode(), headers, answer.body()));
+    }
+
+    /**
+     * Returns the answer if the node itself has made it. A server that starts or stops answers without a problem
+     * document, and its status says nothing about the request.
+     *
+     * @throws UncheckedIOException otherwise, as if the connection were lost
+     */
+    static Answer fromNode(Answer answer) {
+        int status = answer.status();
+        if ((status == 400 || status == 404 || status >= 500)
+                && Problem.json(new String(answer.body(), UTF_8)).isEmpty()) {
+            throw new UncheckedIOException(new IOException("status " + status + " without a problem document"));
+        }
+        return answer;
     }
 
     /**

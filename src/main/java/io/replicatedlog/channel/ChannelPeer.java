@@ -19,7 +19,6 @@ import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.RetryPause;
 import io.replicatedlog.time.Scheduler;
 import io.replicatedlog.tracing.Tracing;
-import jakarta.ws.rs.WebApplicationException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -180,7 +179,7 @@ final class ChannelPeer implements Peer {
         } catch (IOException | RuntimeException | Error e) {
             pause.failed();
             if (end(next)) {
-                reportSingleCalls(describe(e));
+                reportSingleCalls(Failure.describeOpening(e));
             }
             LOG.log(FINE, e, () -> "Cannot open a channel to " + member);
         }
@@ -196,15 +195,6 @@ final class ChannelPeer implements Peer {
         boolean isNews = !wasOpened.equals(Optional.of(isOpened));
         wasOpened = Optional.of(isOpened);
         return isNews;
-    }
-
-    /** The cause of a failed call of a channel, for operators. */
-    static String describe(Throwable failure) {
-        if (failure instanceof WebApplicationException refused) {
-            int status = refused.getResponse().getStatus();
-            return "status " + status + (status == 404 ? ", as from an earlier release or with channels off" : "");
-        }
-        return Failure.describe(failure);
     }
 
     /**

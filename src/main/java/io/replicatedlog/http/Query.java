@@ -4,6 +4,8 @@ import io.replicatedlog.reading.ReadLevel;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.UUID;
 
 /** Parses query parameters. Stateless. */
 public final class Query {
@@ -33,6 +35,19 @@ public final class Query {
                             + (most == Long.MAX_VALUE ? "of at least " + least : "from " + least + " to " + most));
         }
         return number;
+    }
+
+    /**
+     * Parses a required id.
+     *
+     * @param of what the id names, such as "a log"
+     */
+    public static UUID uuid(String name, String value, String of) {
+        try {
+            return UUID.fromString(Objects.requireNonNullElse(value, ""));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"" + name + "\" must be the UUID of " + of);
+        }
     }
 
     /** Returns whether the level is "linearizable", which shows committed entries after asking the primary. */

@@ -2,6 +2,7 @@ package io.replicatedlog.protocol;
 
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.log.ReplicatedLogException;
+import jakarta.ws.rs.WebApplicationException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -25,6 +26,15 @@ public final class Failure {
         return ownMessage(failure)
                 .or(() -> ConnectionFault.describe(failure, "TLS_AUTHORITIES_FILE or TLS_TRUST_STORE"))
                 .orElseGet(() -> describeUnusual(failure));
+    }
+
+    /** Describes a failed call that opens a channel. */
+    public static String describeOpening(Throwable failure) {
+        if (failure instanceof WebApplicationException refused) {
+            int status = refused.getResponse().getStatus();
+            return "status " + status + (status == 404 ? ", as from an earlier release or with channels off" : "");
+        }
+        return describe(failure);
     }
 
     private static String describeUnusual(Throwable failure) {

@@ -8,7 +8,6 @@ import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.Problem;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.ShortBody;
 import io.replicatedlog.primary.PendingAppends.Outcome;
 import io.replicatedlog.protocol.Failure;
@@ -175,20 +174,10 @@ public sealed interface AppendResult {
         if (json.containsKey("acks")) {
             return new Accepted(AppendAnswer.of(json), answer.headers().get(LogIds.HEADER));
         }
-        Problem problem = json.isEmpty() && isOfServerAlone(answer.status())
-                ? Problem.of(
-                        ProblemType.OUTCOME_UNKNOWN,
-                        "The primary's server answered with status " + answer.status()
-                                + ", as while it starts or stops; repeat the append with its Idempotency-Key")
-                : Problem.of(json, answer.status());
+        Problem problem = Problem.of(json, answer.status());
         Map<String, String> headers = problem.headers();
         Optional.ofNullable(answer.headers().get(HttpHeaders.WWW_AUTHENTICATE))
                 .ifPresent(challenge -> headers.put(HttpHeaders.WWW_AUTHENTICATE, challenge));
         return new Failed(problem, headers);
-    }
-
-    /** Without a document, these statuses say nothing about the append: this node has checked the request. */
-    private static boolean isOfServerAlone(int status) {
-        return status == 400 || status == 404 || status >= 500;
     }
 }

@@ -7,6 +7,7 @@ import io.replicatedlog.channel.Frames;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.OpenAnswer;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.http.Query;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
@@ -81,7 +82,7 @@ public class ChannelResource {
     }
 
     private static UUID channel(String id) {
-        return ReplicateResource.uuid("id", id, "a channel");
+        return Query.uuid("id", id, "a channel");
     }
 
     /** The answer ends as soon as the node stops, because the server would wait for it. */

@@ -35,7 +35,6 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -179,7 +178,7 @@ public class ReplicateResource {
             @QueryParam("previousEpoch") String previousEpoch,
             @QueryParam("maxBytes") String maxBytes) {
         return records(replica.committed(
-                uuid("log", log, "a log"),
+                Query.uuid("log", log, "a log"),
                 Query.number("from", Objects.requireNonNullElse(from, ""), 0, 0, Query.MAX_OFFSET),
                 Query.number("previousEpoch", previousEpoch, 0, 0, Query.MAX_OFFSET),
                 bytes(maxBytes)));
@@ -189,14 +188,6 @@ public class ReplicateResource {
     private int bytes(String asked) {
         int most = config.bounds().maxBatchBytes();
         return (int) Math.min(most, Query.number("maxBytes", asked, most, 1, Integer.MAX_VALUE));
-    }
-
-    static UUID uuid(String parameter, String value, String of) {
-        try {
-            return UUID.fromString(Objects.requireNonNullElse(value, ""));
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"" + parameter + "\" must be the UUID of " + of);
-        }
     }
 
     @GET

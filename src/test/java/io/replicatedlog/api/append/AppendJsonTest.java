@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Requests;
 import io.replicatedlog.settings.NodeConfig;
 import java.util.List;
@@ -100,16 +99,6 @@ class AppendJsonTest {
             assertThat(failed.problem().appended()).isEqualTo(Problem.Appended.UNKNOWN);
             assertThat(failed.problem().status()).isGreaterThan(500);
         });
-    }
-
-    /** A server that stops has answered 400. This type lets the node repeat an append with a key. */
-    @ParameterizedTest
-    @ValueSource(ints = {400, 404, 500, 503})
-    void shouldNotBlameTheClientForAnAnswerOfTheServerAlone(int status) {
-        assertThat(AppendResult.of(new Answer(status, Map.of(), new byte[0])))
-                .isInstanceOfSatisfying(
-                        AppendResult.Failed.class,
-                        failed -> assertThat(failed.problem().type()).isEqualTo(ProblemType.OUTCOME_UNKNOWN));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Ends a command with exit status 1, and its message as the only line. */
@@ -15,6 +16,9 @@ public final class CommandFailure extends RuntimeException {
 
     /** Follows the cause of a refusal with status 401. */
     public static final String TOKEN_HINT = " (see --token-file)";
+
+    /** The answer of an earlier release to a read that needs this one. */
+    private static final Pattern NEW_PARAMETER = Pattern.compile("Unknown parameter \"(erased|order)\"");
 
     private static final long serialVersionUID = 1;
 
@@ -36,6 +40,10 @@ public final class CommandFailure extends RuntimeException {
         return failure != null
                 && (failure instanceof RefusedException refused && refused.status() == 401
                         || lacksValidToken(failure.getCause()));
+    }
+
+    static boolean needsNewerNode(Throwable failure) {
+        return NEW_PARAMETER.matcher(explain(failure)).find();
     }
 
     static boolean hasCause(Throwable failure, Class<? extends Throwable> type) {

@@ -26,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -43,9 +42,6 @@ public record Shell(
         IntPredicate isTerminal,
         BooleanSupplier isOperator,
         Ending ending) {
-
-    /** The answer of an earlier release to a read that needs this one. */
-    private static final Pattern NEW_PARAMETER = Pattern.compile("Unknown parameter \"(erased|order)\"");
 
     public static final int IN = 0;
     public static final int OUT = 1;
@@ -169,7 +165,7 @@ public record Shell(
                 .findFirst();
         return CommandFailure.explain(failure)
                 + (CommandFailure.lacksValidToken(failure) ? CommandFailure.TOKEN_HINT : "")
-                + (NEW_PARAMETER.matcher(CommandFailure.explain(failure)).find() ? " (a node is older than 0.5.0)" : "")
+                + (CommandFailure.needsNewerNode(failure) ? " (a node is older than 0.5.0)" : "")
                 + proxy.map(name -> " (" + name
                                 + " is not used; for a proxy, give Java -Dhttp.proxyHost or -Dhttps.proxyHost)")
                         .orElse("");
