@@ -229,7 +229,7 @@ class EndOfCommandTest {
                     true,
                     "is the primary",
                     "http://c is the primary",
-                    "may take effect",
+                    "did not finish",
                     box -> box.node.on("/cluster/primary", 200, "{}")),
             new Row(
                     "trim",
