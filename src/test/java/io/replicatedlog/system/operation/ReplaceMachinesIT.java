@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class ReplaceMachinesIT {
 
-    private static final Pattern COMMANDS = Pattern.compile("### Replace a node with curl\n.*?```sh\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern COMMANDS =
+            Pattern.compile("### Replace a node with curl\n.*?```sh\n(.*?)```", Pattern.DOTALL);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Test

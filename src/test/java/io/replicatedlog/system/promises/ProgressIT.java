@@ -42,7 +42,7 @@ class ProgressIT {
                 LibertyCluster cluster = prepared.start()) {
             link.hold(true);
             append(cluster.primary().client());
-            link.there.delay(20);
+            link.back.delay(20); // acknowledgements come this way, also in a channel
             link.hold(false);
 
             Map<String, Object> seen = await("the primary reports the remaining time")
