@@ -56,7 +56,7 @@ record FailedCopies(Log log, NamedStreams streams) {
         for (long next = from; next <= stream.last(); ) {
             EntrySource.Page page = records.page(Math.max(next, log.start()), PAGE, LogPages.PAGE_BYTES);
             for (Entry entry : page.entries()) {
-                FailedCopy.of(entry).ifPresent(receiver);
+                FailedCopy.allOf(entry).forEach(receiver);
             }
             next = page.next() > next ? page.next() : Long.MAX_VALUE;
         }

@@ -313,6 +313,26 @@ class ErasingNodeTest extends LoneNode {
     }
 
     @Test
+    void shouldEraseACopyOfACopyThatIsTrimmed() {
+        start();
+        append("customer-1", "a secret");
+        String first = "{\"stream\":\"customer-1\",\"offset\":0,\"message\":\"a secret\"}";
+        append("failed:mailer", first);
+        append(
+                "failed:alerts",
+                "{\"stream\":\"failed:mailer\",\"offset\":1,\"message\":\"" + first.replace("\"", "\\\"") + "\"}");
+        append("customer-1", "another secret");
+        time.advance(1_000);
+        node.primaryLog().trim(2);
+        EntrySource records = node.streams().named("failed:alerts");
+        assertThat(records.page(2, 10, Long.MAX_VALUE).entries()).hasSize(1);
+
+        erase("customer-1");
+
+        assertThat(records.page(2, 10, Long.MAX_VALUE).entries()).isEmpty();
+    }
+
+    @Test
     void shouldAppendOnlyTheNarrowerErasuresThatHaveMessagesAlsoAfterATrim() {
         settings.put("replicatedlog.expire", "mail-*=10m,mail-legal-*=10y");
         start();

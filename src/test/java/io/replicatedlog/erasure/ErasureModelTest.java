@@ -159,13 +159,20 @@ class ErasureModelTest {
                 long offset = log().end();
                 String text = "<text-" + ++names + ">";
                 String stream = entry.original == null ? "failed:mailer" : "failed:cleaner";
-                append(
-                        stream,
-                        "{\"stream\":\"%s\",\"offset\":%d,\"message\":\"%s\"}"
-                                .formatted(entry.stream, entry.offset, text));
+                append(stream, recordOf(entry, text));
                 model.messages.add(new Message(offset, stream, text, entry));
                 model.erase(none -> false, offset);
             }
+        }
+
+        /** The record of a record has that record as its message. */
+        private static String recordOf(Message entry, String text) {
+            String message = entry.original == null ? text : recordOf(entry.original, text);
+            return "{\"stream\":\"%s\",\"offset\":%d,\"message\":\"%s\"}"
+                    .formatted(
+                            entry.stream,
+                            entry.offset,
+                            message.replace("\\", "\\\\").replace("\"", "\\\""));
         }
 
         private void eraseStreams() {

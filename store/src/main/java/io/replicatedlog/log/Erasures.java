@@ -75,8 +75,9 @@ public final class Erasures {
         for (long offset = records.first(); offset < records.end() && !isEmpty(); offset++) {
             String stream = records.streamAt(offset);
             if (stream != null && stream.startsWith(StreamName.FAILED)) {
-                FailedCopy.of(records.entryAt(offset))
+                FailedCopy.allOf(records.entryAt(offset)).stream()
                         .filter(copy -> select(copy.original(), copy.stream()))
+                        .findAny()
                         .ifPresent(copy -> add(Erasure.ofEntry(copy.offset())));
             }
         }
