@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
@@ -72,8 +73,8 @@ final class ChannelPeer implements Peer {
     private boolean wasUsed;
     private volatile long openedMs;
 
-    /** The outcome of the last opening; empty before the first. Only a change is logged. */
-    private Optional<Boolean> wasOpened = Optional.empty();
+    /** The last outcome of an opening, with its cause. Only a change is logged. */
+    private final AtomicReference<String> reported = new AtomicReference<>("");
 
     private enum State {
         NONE,
@@ -173,9 +174,7 @@ final class ChannelPeer implements Peer {
                 throw new NotAcknowledgedException("the secondary cannot call this node: " + cause, false);
             }
             scheduler.after(IDLE_PERIOD_MS, () -> endIfIdle(next));
-            if (isNews(true)) {
-                LOG.info(() -> "Replication to " + member + " uses a channel");
-            }
+            report("a channel");
         } catch (IOException | RuntimeException | Error e) {
             pause.failed();
             if (end(next)) {
@@ -186,15 +185,13 @@ final class ChannelPeer implements Peer {
     }
 
     private void reportSingleCalls(String cause) {
-        if (isNews(false)) {
-            LOG.info(() -> "Replication to " + member + " uses single calls, which are slower; no channel: " + cause);
-        }
+        report("single calls, which are slower; no channel: " + cause);
     }
 
-    private synchronized boolean isNews(boolean isOpened) {
-        boolean isNews = !wasOpened.equals(Optional.of(isOpened));
-        wasOpened = Optional.of(isOpened);
-        return isNews;
+    private void report(String outcome) {
+        if (!outcome.equals(reported.getAndSet(outcome))) {
+            LOG.info(() -> "Replication to " + member + " uses " + outcome);
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.replicatedlog.channel;
 
 import static io.replicatedlog.channel.Samples.frames;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.protocol.MismatchException;
 import io.replicatedlog.protocol.UnaskedPeer;
+import io.replicatedlog.runtime.LogLines;
 import io.replicatedlog.time.ManualTime;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,6 +32,7 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.logging.Level;
 import org.junit.jupiter.api.Test;
 
 class ChannelPeerTest {
@@ -47,6 +50,7 @@ class ChannelPeerTest {
     private RuntimeException refusal;
     private int singleCalls;
     private boolean isBuffered;
+    private String failedCallBack = "";
 
     private final ChannelPeer peer = new ChannelPeer(
             new Member(URI.create("http://secondary:8080")),
@@ -97,7 +101,7 @@ class ChannelPeerTest {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            return isBuffered ? this : sends(frames(EMPTY));
+            return isBuffered ? this : sends(frames(failedCallBack.getBytes(UTF_8)));
         }
 
         @Override
@@ -281,6 +285,24 @@ class ChannelPeerTest {
         }
 
         assertThat(openings).hasSizeBetween(10, 45);
+    }
+
+    /** A secondary that restarts refuses connections first. The lasting cause comes later. */
+    @Test
+    void shouldLogEachNewCauseOnce() {
+        try (LogLines lines = new LogLines(ChannelPeer.class)) {
+            for (String cause : List.of("connection refused", "status 401", "status 401", "")) {
+                failedCallBack = cause;
+                time.advance(HOUR_MS);
+                open();
+            }
+
+            assertThat(lines.at(Level.INFO))
+                    .satisfiesExactly(
+                            first -> assertThat(first).endsWith("connection refused"),
+                            second -> assertThat(second).endsWith("status 401"),
+                            third -> assertThat(third).endsWith("uses a channel"));
+        }
     }
 
     private Secondary open() {
