@@ -79,7 +79,7 @@ async function askPrimary() {
 
 function show() {
   const isPresent = ofPrimary?.role === 'PRIMARY' && ofPrimary.url === cluster.primary && ofPrimary.epoch === cluster.epoch;
-  const told = isPresent ? ofPrimary : null;
+  const told = isPresent && cluster.role !== 'PRIMARY' ? ofPrimary : null; // the page of a primary does not renew that state
   const nodes = nodesOf(cluster, told);
   say($('summary'), `${host(cluster.url)} · ${cluster.logId ? `log ${cluster.logId}` : 'no log yet'} · version ${cluster.version}`);
   drawTrouble(told ?? cluster);

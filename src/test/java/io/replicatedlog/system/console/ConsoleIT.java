@@ -201,6 +201,32 @@ class ConsoleIT {
         browser.switchTo().window(pageOfThePrimary);
     }
 
+    /** A node that wins an election answers the page's question for the primary itself, and still names the former one. */
+    @Test
+    void shouldShowItsOwnStateOnceItsNodeLeads() {
+        String follows = """
+                const real = fetch;
+                Object.assign(window, { leads: false, questions: 0 });
+                const changed = async (change) => Response.json({ ...await (await real('api/v1/cluster')).json(), ...change });
+                window.fetch = (path, options) => {
+                  const primary = 'http://former:8080';
+                  if (path === 'api/v1/cluster' && !leads) return changed({ primary, role: 'SECONDARY' });
+                  if (path !== 'api/v1/cluster/primary') return real(path, options);
+                  questions++;
+                  return changed({ primary });
+                };
+                """;
+
+        withScript(follows, () -> {
+            page.awaitText("#lead", "former:8080 is the primary");
+            await("the first question is answered").until(() -> (Long) browser.executeScript("return questions") > 1);
+
+            browser.executeScript("leads = true");
+
+            page.awaitText("#lead", host(cluster.primary()) + " is the primary");
+        });
+    }
+
     @Test
     void shouldAskForConfirmationBeforeAnOperation() {
         cluster.primary().client().append("to be trimmed", 3);
@@ -531,6 +557,11 @@ class ConsoleIT {
     private static void pretending(String cluster, Runnable test) {
         String source = "const real = fetch; window.fetch = (path, options) =>"
                 + " path === 'api/v1/cluster' ? Promise.resolve(new Response(`" + cluster + "`)) : real(path, options)";
+        withScript(source, test);
+    }
+
+    /** Runs a test on a page that has run this script before its own. */
+    private static void withScript(String source, Runnable test) {
         Object script = browser.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", source))
                 .get("identifier");
         try {
