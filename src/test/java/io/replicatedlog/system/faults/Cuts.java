@@ -35,8 +35,9 @@ public final class Cuts implements AutoCloseable {
             Path hosts =
                     Files.writeString(cluster.stores.directory().resolve("hosts-" + address), address + " localhost\n");
             // Look it up only once: after a failed look-up, Java takes 127.0.0.1, which passes no relay.
+            // Only this variable wins over the node's own time for that cache.
             String options = "-Djdk.net.hosts.file=" + hosts + " -Dsun.net.inetaddr.ttl=-1";
-            from.node().configure(Map.of("JAVA_TOOL_OPTIONS", options));
+            from.node().configure(Map.of("_JAVA_OPTIONS", options));
             cluster.members.forEach(to -> ways.add(new Way(from, Optional.of(to), relay(address, to.port()))));
             ways.add(new Way(
                     from,
