@@ -61,11 +61,12 @@ class Promotion {
         boolean isUnreachable = leadership.reachability().isPrimaryUnreachable();
         Optional<Member> primary = leadership.primary().filter(any -> !isUnreachable);
         Member self = new Member(config.url());
-        if (!members().contains(named) && (primary.isEmpty() || primary.get().equals(self))) {
+        boolean isPrimary = leadership.primary().equals(Optional.of(self));
+        if (!members().contains(named) && (primary.isEmpty() || isPrimary)) {
             // An operator promotes a node mostly when there is no primary, and must then learn of a mistyped URL.
-            return primary.isEmpty()
-                    ? answer(notAMember(named, ", as far as this node knows"))
-                    : confirmations.ofEpoch().thenApply(sure -> notAMember(named, ""));
+            return isPrimary
+                    ? confirmations.ofEpoch().thenApply(sure -> notAMember(named, ""))
+                    : answer(notAMember(named, ", as far as this node knows"));
         }
         if (primary.equals(Optional.of(self))) {
             return named.equals(self)
