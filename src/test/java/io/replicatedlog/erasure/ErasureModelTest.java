@@ -108,6 +108,8 @@ class ErasureModelTest {
         /** The end of the last restore. */
         private long fork;
 
+        private long sealedEnd;
+
         Days(Random random, Path folder) throws IOException {
             this.random = random;
             this.folder = folder;
@@ -406,8 +408,17 @@ class ErasureModelTest {
             oldLog = model.restore(fork);
             assertHasExactlyTheRest(data, from, fork);
             start();
+            // A message that is back differs from the leaf that has sealed it as erased.
+            sealedEnd =
+                    model
+                            .where(message -> message.offset >= from && message.isSealedBlank && !message.isErased())
+                            .stream()
+                            .mapToLong(message -> message.offset)
+                            .min()
+                            .orElse(fork);
             EVIDENCE.forEach(
-                    name -> succeed("audit seal @" + name + " --key @" + name + ".key --accept-replaced " + fork));
+                    name -> succeed("audit seal @" + name + " --key @" + name + ".key --accept-replaced " + sealedEnd));
+            noteSeal();
             predecessor = archive;
             archive = new PlainArchive("archive-" + names, from);
             lastCopy = null;
@@ -473,6 +484,13 @@ class ErasureModelTest {
                         .as(verify.output())
                         .isEqualTo(verify.output().contains("no sealed entry is left") ? 3 : 0);
             }
+            noteSeal();
+        }
+
+        private void noteSeal() {
+            model.where(message -> message.offset >= sealedEnd)
+                    .forEach(message -> message.isSealedBlank = message.isErased());
+            sealedEnd = log().end();
         }
 
         /** The key of an erased append is still bound to its streams. */

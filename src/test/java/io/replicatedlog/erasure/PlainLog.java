@@ -24,6 +24,9 @@ final class PlainLog {
         /** Whether the present archive got the message with its text. */
         boolean isArchived;
 
+        /** Whether the message was erased before its seal, so that the evidence has no hash of it. */
+        boolean isSealedBlank;
+
         /** Only an old log has the message, and expiry may have erased it. Expiry knows only the streams of the present log. */
         boolean isInDoubt;
 

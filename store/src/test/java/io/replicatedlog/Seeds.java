@@ -25,14 +25,14 @@ public final class Seeds {
         each(count, () -> false, run);
     }
 
-    /** @param needsMore whether a build that leaves seeds out must run the next one, too */
+    /** @param needsMore whether the next seed must run too, up to ten times the count */
     public static void each(int count, BooleanSupplier needsMore, Run run) {
         String only = System.getProperty("seed", "");
         if (!only.isEmpty()) {
             one(Long.parseLong(only), run);
             return;
         }
-        for (long done = 0; done < of(count) || done < count && needsMore.getAsBoolean(); done++) {
+        for (long done = 0; done < of(count) || done < 10L * count && needsMore.getAsBoolean(); done++) {
             one(FIRST + done, run);
         }
     }
