@@ -87,7 +87,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Consumer {{ $labels.consumer }} has not handled an entry that is {{ $value | humanizeDuration }} old"
-          description: "Check that an instance runs, and its log lines: docs/consume.md#operate"
+          description: "Run replicated-log consumers show {{ $labels.consumer }}: docs/consume.md#free-a-stuck-consumer"
 
       - alert: ReplicatedLogConsumerHasFailedEntries
         expr: max by (namespace, job, consumer) (replicatedlog_consumer_failed_entries) > 0
@@ -111,7 +111,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Some consumer could fall behind without an alert"
-          description: "A position is invalid, the search for unread entries is too slow, or there are more than 500 consumers. Run replicated-log consumers: docs/consume.md#operate"
+          description: "A position is invalid, the search for unread entries is too slow, or there are more than 1,000 consumers. Run replicated-log consumers: docs/consume.md#operate"
 
       - alert: ReplicatedLogSlowForces
         expr: >-

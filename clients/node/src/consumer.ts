@@ -2,7 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { type Calls, type Page, pathOf, POLL_MS, type Query } from './calls.js';
+import { type Calls, type Page, PAGE_ENTRIES, pathOf, POLL_MS, type Query } from './calls.js';
 import { Delivery, Entry } from './entry.js';
 import {
   ConflictError,
@@ -16,6 +16,7 @@ import {
 } from './errors.js';
 import { pause, Warnings } from './nodes.js';
 import type { ConsumeOptions } from './options.js';
+import { type Changes, type Deletion, type Failing, HOLD, isRetrying, parse, type Position, pruned, recordsDone } from './position.js';
 
 const PROGRESS_MS = 1_000;
 const REFRESH_MS = 3_600_000;
@@ -24,25 +25,12 @@ const RELEASE_MS = 5_000;
 const HEAD_START_MS = 500;
 const MAX_SUSPECTS = 1_000;
 const MAX_COPIED_CHARACTERS = 100_000;
+const MAX_ERROR_CHARACTERS = 1_000;
 const FATAL = 'the instance ended or fell silent while it handled the entry';
 
-interface Position {
-  streams: string;
-  next: number;
-  generation?: number;
-  owner?: string;
-  leaseMs?: number;
-  serial?: number;
-  attempts?: number;
-  waiting?: string;
-  takeOvers?: number;
-  failed?: number;
-  retried?: number;
-  retryUntil?: number;
-  lostBelow?: number;
-}
-
-type Changes = Partial<Position>;
+/** An entry that was read longer ago may be erased by now. */
+const FRESH_MS = 500;
+const MIN_PAGE_ENTRIES = 16;
 
 export class Consumer {
   readonly #own: string;
@@ -50,6 +38,8 @@ export class Consumer {
   readonly #self = `${hostname().replace(/[^!-~]/g, '_').slice(0, 250)}/${process.pid}/${randomUUID().slice(24)}`;
   readonly #attempts: number;
   readonly #leaseMs: number;
+  readonly #pauseAfter: number;
+  readonly #isFromEnd: boolean;
   readonly #signal: AbortSignal | undefined;
   readonly #warnings: Warnings;
   #serial = 0;
@@ -67,13 +57,16 @@ export class Consumer {
   /** So many entries below `#suspectEnd` may have ended the previous owner. */
   #suspects = 0;
   #suspectEnd = 0;
+  /** By the offset of the failing entry. */
+  #errors: Record<number, string> = {};
+  #pageEntries = PAGE_ENTRIES;
 
   constructor(
     private readonly calls: Calls,
     private readonly name: string,
     private readonly streams: string,
     private readonly handler: (entry: Delivery) => unknown,
-    { attempts = Infinity, leaseMs = 15_000, signal }: ConsumeOptions,
+    { attempts = Infinity, leaseMs = 15_000, pauseAfter = Infinity, start = 'oldest', signal }: ConsumeOptions,
   ) {
     if (!/^[\w.~:-]{1,191}$/.test(name)) {
       throw new TypeError(`Invalid name of a consumer "${name}": expected 1 to 191 of the characters A-Z a-z 0-9 - _ . ~ :`);
@@ -85,7 +78,10 @@ export class Consumer {
     if (!(attempts >= 1 && leaseMs >= 1_000 && leaseMs <= 3_600_000)) {
       throw new RangeError('attempts must be at least 1, and leaseMs from 1,000 to 3,600,000');
     }
+    if (!(pauseAfter >= 1 && ['oldest', 'end'].includes(start))) throw new RangeError("pauseAfter must be at least 1, and start 'oldest' or 'end'");
     pathOf(streams);
+    this.#pauseAfter = pauseAfter;
+    this.#isFromEnd = start === 'end';
     this.#attempts = Math.floor(attempts);
     this.#leaseMs = Math.round(leaseMs);
     this.#signal = signal;
@@ -98,7 +94,7 @@ export class Consumer {
       while (!this.#isStopped()) await this.#turn();
     } finally {
       if (this.#stored?.owner === this.#self) {
-        const released = { owner: '', leaseMs: 0, serial: 0, attempts: 0, waiting: '' };
+        const released = { owner: '', leaseMs: 0, serial: 0, aware: '', attempts: 0, waiting: '' };
         await this.#store(released, undefined, RELEASE_MS).catch(() => undefined); // the lease ends anyway
       }
     }
@@ -115,7 +111,7 @@ export class Consumer {
       if (!last) return;
       await this.#standBy(last);
       await this.#takeOver();
-      while (!this.#isStopped()) await (this.#position.retryUntil ? this.#retry() : this.#work());
+      while (!this.#isStopped()) await (isRetrying(this.#position) ? this.#retry() : this.#work());
     } catch (error) {
       if (error instanceof ConflictError || this.#isStopped()) return;
       if (error instanceof LogReplacedError) {
@@ -143,43 +139,48 @@ export class Consumer {
   async #load(): Promise<Page | undefined> {
     const last = await this.#page(this.#own, { from: 'last' });
     [this.#logId, this.#expected] = [last.logId, last.next];
-    const { deleted, hold, ...members } = Object(last.entries[0]?.data ?? { deleted: !last.entries[0] }) as Position & Record<string, unknown>;
-    if (hold !== undefined) {
+    let read: Position | Deletion;
+    try {
+      read = last.entries[0] ? parse(last.entries[0].offset, last.entries[0].message) : { deleted: true };
+    } catch (error) {
+      if ((error as Error).message !== HOLD) throw this.#unusable(`has no valid position (${(error as Error).message})`);
       this.#warnings.failing('a command is changing its position; if that command has failed, repeat it');
       await pause(500, this.#signal);
       return undefined;
     }
-    let found: Position = members;
-    if (deleted === true) {
-      if (this.#stored && last.entries[0]) {
-        this.#stored = undefined;
-        throw new RefusedError(`Consumer ${this.name} was deleted`, 'deleted');
-      }
-      if (last.erased || (last.start > 0 && !this.#stored)) this.#warnings.say(`has no position, and the log starts at offset ${last.start}`);
-      found = this.#stored ? this.#position : { generation: 0, ...members, streams: this.streams, next: last.start };
+    if ('deleted' in read && this.#stored && last.entries[0]) {
+      this.#stored = undefined;
+      throw new RefusedError(`Consumer ${this.name} was deleted`, 'deleted');
     }
-    this.#requireValid(found, last.next);
+    const found = 'deleted' in read ? (this.#stored ? this.#position : this.#firstPosition(read, last)) : read;
+    if (found.streams !== this.streams) throw this.#unusable(`has a position in ${found.streams}, not in ${this.streams}`);
 
     // A copy of this instance's own position is no reason to repeat the entries behind it.
     const isSame = this.#stored && found.owner === this.#self && found.generation === this.#position.generation;
-    this.#position = { ...found, next: isSame ? Math.max(found.next, this.#position.next) : found.next, waiting: '' };
+    const next = isSame ? Math.max(found.next, this.#position.next) : found.next;
+    this.#position = { ...found, next, waiting: '', failing: isSame && next === found.next ? found.failing : [] };
     this.#stored = found;
     return last;
   }
 
-  #requireValid({ streams, next, failed = 0, retried = 0, retryUntil = 0, lostBelow = 0 }: Position, end: number): void {
-    const hasOffsets = [next, failed, retried, retryUntil, lostBelow].every((value) => Number.isInteger(value) && value >= 0 && value <= end);
-    if (hasOffsets && streams === this.streams) return;
-    const why = hasOffsets ? `has a position in ${streams}, not in ${this.streams}` : 'has no valid position';
+  /** Where a consumer without a position begins. One whose position was erased is not new. */
+  #firstPosition({ generation = 0, retried }: Deletion, { start, committed, erased }: Page): Position {
+    const isAtEnd = this.#isFromEnd && !erased;
+    if (isAtEnd) this.#warnings.say(`has no position, and begins at the end of the log, at offset ${committed}`);
+    else if (erased || start > 0) this.#warnings.say(`has no position, and the log starts at offset ${start}`);
+    return { streams: this.streams, next: isAtEnd ? committed : start, generation, retried };
+  }
+
+  #unusable(why: string): RefusedError {
     const rewind = `replicated-log consumers rewind ${this.name} --streams '${this.streams}' --to OFFSET`;
-    throw new RefusedError(`Consumer ${this.name} ${why}; use another name, or run: ${rewind}`, 'invalid-position');
+    return new RefusedError(`Consumer ${this.name} ${why}; use another name, or run: ${rewind}`, 'invalid-position');
   }
 
   /** Stores the position with these changes, behind the record of a failed entry. A failure changes nothing. */
   async #store(changes: Changes = {}, record?: object, timeoutMs = REQUEST_MS): Promise<void> {
-    const members = { ...this.#position, owner: this.#self, leaseMs: this.#leaseMs, serial: ++this.#serial, ...changes };
-    const kept = Object.entries(members).filter(([name, value]) => value || name === 'next' || name === 'generation');
-    const position = Object.fromEntries(kept) as unknown as Position;
+    const position = pruned({ ...this.#position, owner: this.#self, leaseMs: this.#leaseMs, serial: ++this.#serial, aware: this.#self, ...changes });
+    // The primary keeps errors only in memory.
+    if (position.failing && position.owner) await this.calls.nodes.tell(`v1/consumers/${this.name}/errors`, this.#errors);
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
     const sentAt = performance.now();
     const { offset, count } = await this.calls.append(values, sentAt + timeoutMs, { expect: { [this.#own]: this.#expected } }, this.#logId);
@@ -197,7 +198,7 @@ export class Consumer {
 
   /** Returns once this instance may take over. Only time in which the owner has work, and the log answers, counts. */
   async #standBy(last: Page): Promise<void> {
-    const { owner, leaseMs = 0, retryUntil, waiting } = this.#stored ?? {};
+    const { owner, leaseMs = 0, waiting } = this.#stored ?? {};
     const storedMs = last.entries[0]?.timestamp;
     if (owner !== this.#self) this.#suspects = 0;
     if (!owner || owner === this.#self || storedMs === undefined) return;
@@ -207,7 +208,7 @@ export class Consumer {
     for (let from = this.#position.next; unreadMs === undefined; ) {
       await this.#watch(HEAD_START_MS);
       const page = await unlessTrimmed(this.#page(this.streams, { from, limit: 100 }));
-      if (page instanceof TrimmedError || retryUntil || performance.now() >= refreshAt) {
+      if (page instanceof TrimmedError || isRetrying(this.#position) || performance.now() >= refreshAt) {
         unreadMs = storedMs;
       } else {
         unreadMs = page.entries.find(({ stream }) => this.#reads(stream))?.timestamp;
@@ -237,12 +238,19 @@ export class Consumer {
   /** Handles one page. */
   async #work(): Promise<void> {
     const from = this.#position.next;
-    const page = await unlessTrimmed(this.#page(this.streams, { from, waitMs: this.#hasProgress ? 250 : POLL_MS }));
+    const page = await unlessTrimmed(this.#page(this.streams, { from, limit: this.#pageEntries, waitMs: this.#hasProgress ? 250 : POLL_MS }));
     // From 0, a node is silent about a stream that it has forgotten.
     if (page instanceof TrimmedError || (from === 0 && page.start > 0)) return this.#passTrim({ next: page.start }, page.start);
-    for (const entry of page.entries.filter(({ stream }) => this.#reads(stream))) {
+    const staleAt = performance.now() + FRESH_MS;
+    this.#pageEntries = Math.min(PAGE_ENTRIES, 2 * this.#pageEntries);
+    for (const [count, entry] of page.entries.entries()) {
       this.#position.next = entry.offset;
-      await this.#handle(entry, entry.offset, this.#position.generation ?? 0, { next: entry.offset + 1 });
+      if (count > 0 && performance.now() > staleAt) {
+        this.#pageEntries = Math.max(MIN_PAGE_ENTRIES, count);
+        return;
+      }
+      if (this.#position.aside?.includes(entry.offset)) this.#hasProgress = true;
+      else if (this.#reads(entry.stream)) await this.#handle(entry, entry.offset, this.#position.generation ?? 0, { next: entry.offset + 1 });
     }
     this.#position.next = page.next;
     if (performance.now() >= this.#sentAt + (this.#hasProgress ? PROGRESS_MS : REFRESH_MS)) await this.#store({ attempts: 0 });
@@ -254,20 +262,22 @@ export class Consumer {
     await this.#store({ ...passed, lostBelow: start, attempts: 0 });
   }
 
-  /** Handles one page of the failed entries that an operator has asked for. */
+  /** Handles one page of the failed entries that an operator has asked for, or one chosen entry. */
   async #retry(): Promise<void> {
-    const { retried: from = 0, retryUntil = 0 } = this.#position;
-    if (from >= retryUntil) return this.#store({ retryUntil: 0, attempts: 0 });
-    const page = await unlessTrimmed(this.#page(this.#failed, { from }));
-    if (page instanceof TrimmedError) return this.#passTrim({ retried: Math.min(page.start, retryUntil) }, page.start);
-    for (const record of page.entries.filter(({ offset }) => offset < retryUntil)) {
-      this.#position.retried = record.offset;
-      const passed = { retried: record.offset + 1, failed: Math.max(0, (this.#position.failed ?? 0) - 1) };
+    const { retried = 0, retryUntil = 0, retryOnly: [chosen = 0] = [] } = this.#position;
+    if (retryUntil > 0 && retried >= retryUntil) return this.#store({ retryUntil: 0, attempts: 0 });
+    const [from, until] = retryUntil > 0 ? [retried, retryUntil] : [chosen, chosen + 1];
+    const page = await unlessTrimmed(this.#page(this.#failed, { from, limit: Math.min(PAGE_ENTRIES, until - from) }));
+    if (page instanceof TrimmedError) return this.#passTrim(recordsDone(this.#position, page.start), page.start);
+    for (const record of page.entries.filter(({ offset }) => offset < until && !this.#position.closed?.includes(offset))) {
+      Object.assign(this.#position, recordsDone(this.#position, record.offset));
+      const passed = { ...recordsDone(this.#position, record.offset + 1), failed: Math.max(0, (this.#position.failed ?? 0) - 1) };
       const entry = await this.#original(record);
       if (entry) await this.#handle(entry, record.offset, -record.offset, passed);
       else Object.assign(this.#position, passed);
     }
-    this.#position.retried = Math.min(retryUntil, page.next);
+    Object.assign(this.#position, recordsDone(this.#position, Math.min(until, page.next)));
+    this.#hasProgress = true;
   }
 
   /** The entry that a record names; its copy after a trim; nothing if it is erased or lost. */
@@ -291,31 +301,52 @@ export class Consumer {
   async #handle(entry: Entry, place: number, generation: number, passed: Changes): Promise<void> {
     const isSuspect = this.#suspects > 0 && place < this.#suspectEnd;
     const isFirstSuspect = isSuspect && this.#suspects === MAX_SUSPECTS;
-    let failures = isFirstSuspect ? this.#stored?.attempts || Math.min(1, this.#attempts - 1) : 0;
+    const isRetried = generation < 0;
+    const limit = isRetried && this.#attempts === Infinity ? 1 : this.#attempts; // a retried entry must not stop the consumer
+    const failing = { offset: entry.offset, ...(isRetried && { record: place }) };
+    let failures = isFirstSuspect ? this.#stored?.attempts || Math.min(1, limit - 1) : isRetried ? 0 : this.#failuresSoFar(entry.offset);
+    if (isFirstSuspect && this.#stored?.attempts) this.#noteFailing({ ...failing, attempts: failures }, FATAL);
     this.#suspects = isSuspect ? this.#suspects - 1 : 0;
 
     let why = FATAL;
     for (let outages = 0; ; ) {
-      if (failures >= this.#attempts) return this.#setAside(entry, failures, why, passed);
+      const inARow = this.#position.inARow ?? 0;
+      const isCounted = !isRetried && this.#pauseAfter < Infinity;
+      if (failures >= limit) return this.#setAside(entry, failures, why, isCounted ? { ...passed, inARow: inARow + 1 } : passed);
       this.#requireRunning();
       // The next owner counts these attempts if the entry ends this process.
       this.#position.attempts = isSuspect ? Math.max(2, failures + 1) : 0;
       const dueAt = this.#sentAt + Math.min(this.#leaseMs / 3, this.#hasProgress ? PROGRESS_MS : Infinity);
       if (isSuspect || this.#stored?.attempts || performance.now() >= dueAt) await this.#store();
-      const failure = await this.#deliver(new Delivery(entry, generation, failures + 1), passed);
+      const failure = await this.#deliver(new Delivery(entry, generation, failures + 1), isRetried ? passed : { ...passed, inARow: 0 });
       if (!failure) return;
       this.#requireRunning();
-      const outage = outageIn(failure.error);
+      let outage = outageIn(failure.error);
+      if (!outage) {
+        outage = isCounted && inARow >= this.#pauseAfter ? `${inARow} entries in a row were set aside, and the next one fails too` : '';
+        [failures, why] = [failures + (outage ? 0 : 1), String(failure.error)];
+        this.#noteFailing({ ...failing, attempts: failures }, why);
+      }
       if (outage) {
         this.#warnings.failing(`its handler is unavailable: ${outage}`);
         await this.#wait(Math.min(5_000, 250 * 2 ** outages++), outage);
       } else {
-        [failures, why] = [failures + 1, String(failure.error)];
         this.#warnings.say(`has failed in attempt ${failures} at offset ${entry.offset}: ${(failure.error as Error | undefined)?.stack ?? why}`);
-        await this.#wait(failures >= this.#attempts ? 0 : Math.min(60_000, 500 * 2 ** failures), '');
+        await this.#wait(failures >= limit ? 0 : Math.min(60_000, 500 * 2 ** failures), '');
       }
       if (!(await unlessTrimmed(this.#reread(entry.stream, entry.offset)))) return this.#pass(passed);
     }
+  }
+
+  /** An operator's change of another entry ends the turn, and must not restart the count. */
+  #failuresSoFar(offset: number): number {
+    const listed = this.#position.failing?.[0];
+    return listed?.offset === offset && !listed.record && Number.isInteger(listed.attempts) ? Math.min(listed.attempts, this.#attempts - 1) : 0;
+  }
+
+  #noteFailing(failing: Failing, error: string): void {
+    this.#position.failing = [failing];
+    this.#errors = { [failing.offset]: printable(error, MAX_ERROR_CHARACTERS) };
   }
 
   #requireRunning(): void {
@@ -323,7 +354,7 @@ export class Consumer {
   }
 
   #pass(passed: Changes): void {
-    Object.assign(this.#position, passed, { attempts: 0, waiting: '' });
+    Object.assign(this.#position, passed, { attempts: 0, waiting: '', failing: [] });
     this.#hasProgress = true;
   }
 
@@ -345,18 +376,19 @@ export class Consumer {
     return failure;
   }
 
-  /** Keeps the lease, and tells operators of an outage. */
+  /** Keeps the lease, and tells operators of a failure or an outage. */
   async #wait(ms: number, outage: string): Promise<void> {
     for (const end = performance.now() + ms; performance.now() < end; ) {
-      if ((this.#stored?.waiting ?? '') !== outage || performance.now() >= this.#sentAt + this.#leaseMs / 3) await this.#store({ waiting: outage });
+      const isTold = (this.#stored?.waiting ?? '') === outage && this.#stored?.failing?.[0] === this.#position.failing?.[0];
+      if (!isTold || performance.now() >= this.#sentAt + this.#leaseMs / 3) await this.#store({ waiting: outage });
       await this.#watch(Math.max(1, Math.min(POLL_MS, this.#leaseMs / 3, end - performance.now())));
     }
   }
 
   async #setAside({ stream, offset, message }: Entry, attempts: number, why: string, passed: Changes): Promise<void> {
     // The stream and the offset come first, because the log finds the record by them when the entry is erased.
-    const record = { stream, offset, attempts, error: printable(why, 1_000) };
-    const changes = { ...passed, failed: (passed.failed ?? this.#position.failed ?? 0) + 1, attempts: 0, waiting: '' };
+    const record = { stream, offset, attempts, error: printable(why, MAX_ERROR_CHARACTERS) };
+    const changes = { ...passed, failed: (passed.failed ?? this.#position.failed ?? 0) + 1, attempts: 0, waiting: '', failing: [] };
     this.#warnings.say(`sets the entry at offset ${offset} aside in ${this.#failed}`);
     try {
       await this.#store(changes, message.length <= MAX_COPIED_CHARACTERS ? { ...record, message } : record);

@@ -8,6 +8,7 @@ import { ConflictError, HopelessError, LogReplacedError, OutcomeUnknownError, Re
 import type { LogOptions } from './options.js';
 
 const ANSWER_MS = 5_000;
+const TELL_MS = 1_000;
 const SLOWEST_BYTES_PER_MS = 100;
 const LONGEST_PAUSE_MS = 1_000;
 const TIME_OUT = 'no answer in time (check the network, and the load of that machine)';
@@ -127,6 +128,12 @@ export class Nodes {
         await pause(Math.min((longestMs * (1 + Math.random())) / 2, deadline - performance.now()), signal);
       }
     }
+  }
+
+  /** Posts JSON to one node, once. The result does not matter. */
+  async tell(path: string, value: object): Promise<void> {
+    const request = { path, deadline: 0, body: JSON.stringify(value), headers: { 'Content-Type': 'application/json' } };
+    await this.#try(this.#urls[this.#current] ?? '', request, TELL_MS).catch(() => undefined);
   }
 
   /** Empties the log through the testing API of the first node; false if that is not the primary. */

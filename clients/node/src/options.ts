@@ -59,6 +59,10 @@ export interface ConsumeOptions {
   attempts?: number;
   /** How long this instance may be silent before another one takes over. Default: 15 s. */
   leaseMs?: number;
+  /** After so many entries in a row are set aside, further failures count as an outage. Default: no limit. */
+  pauseAfter?: number;
+  /** Where a consumer without a position begins. Default: `'oldest'`. */
+  start?: 'oldest' | 'end';
   /** Ends the consumer after the present entry. */
   signal?: AbortSignal;
 }

@@ -11,16 +11,16 @@ async function messages(entries, most) {
   return found.join(' ');
 }
 
-async function consume(log, streams, count, attempts) {
+async function consume(log, streams, count, { attempts, pause_after: pauseAfter, start }) {
   const seen = [];
   const stop = new AbortController();
   const handle = async ({ message, generation, attempt }) => {
     seen.push(message + (generation < 0 ? '@retry' : generation ? `@${generation}` : '') + (attempt > 1 ? `/${attempt}` : ''));
     if (seen.length === count) stop.abort();
     if (message === 'bad') throw new Error('no such product');
-    if (message === 'away' && seen.length < 3) throw new HandlerUnavailableError('no database');
+    if (seen.length < { away: 3, slow: 5 }[message]) throw new HandlerUnavailableError('no database');
   };
-  await log.consume('c', streams, handle, { attempts, signal: stop.signal });
+  await log.consume('c', streams, handle, { attempts: attempts && Number(attempts), pauseAfter: pauseAfter && Number(pauseAfter), start, signal: stop.signal });
   return seen.join(' ');
 }
 
@@ -32,7 +32,7 @@ const calls = {
   read: (log, stream, _, options) => messages(log.read(stream, { logId: options.log })),
   newest: (log, stream, [limit]) => messages(log.readNewest(stream, { limit: Number(limit) })),
   follow: (log, stream, [count]) => messages(log.follow(stream), Number(count)),
-  consume: (log, stream, [count], { attempts }) => consume(log, stream, Number(count), attempts && Number(attempts)),
+  consume: (log, stream, [count], options) => consume(log, stream, Number(count), options),
 };
 
 function outcome(error) {

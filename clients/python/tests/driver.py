@@ -24,7 +24,7 @@ async def messages(entries, most=None):
     return " ".join(found)
 
 
-async def consume(log, streams, count, attempts):
+async def consume(log, streams, count, options):
     seen, stop = [], asyncio.Event() if IS_ASYNC else threading.Event()
 
     def handle(entry):
@@ -34,13 +34,15 @@ async def consume(log, streams, count, attempts):
             stop.set()
         if entry.message == "bad":
             raise ValueError("no such product")
-        if entry.message == "away" and len(seen) < 3:
+        if len(seen) < {"away": 3, "slow": 5}.get(entry.message, 0):
             raise client.HandlerUnavailableError("no database")
 
     async def handle_async(entry):
         handle(entry)
 
-    await done(log.consume("c", streams, handle_async if IS_ASYNC else handle, attempts=attempts, stop=stop))
+    given = {name: int(options[name]) for name in ("attempts", "pause_after") if name in options}
+    given |= {"start": options["start"]} if "start" in options else {}
+    await done(log.consume("c", streams, handle_async if IS_ASYNC else handle, stop=stop, **given))
     return " ".join(seen)
 
 
@@ -58,7 +60,7 @@ async def call(log, name, stream, words, options):
     elif name == "follow":
         return await messages(log.follow(stream), int(words[0]))
     else:
-        return await consume(log, stream, int(words[0]), int(options.get("attempts", 0)) or None)
+        return await consume(log, stream, int(words[0]), options)
     return "ok"
 
 

@@ -8,10 +8,12 @@ import time
 import uuid
 from collections.abc import Callable
 from contextlib import suppress
-from typing import Any
+from dataclasses import dataclass
+from typing import Any, Literal
 
-from ._calls import POLL_MS, Calls, Page, path_of, text_of
+from ._calls import PAGE_ENTRIES, POLL_MS, Calls, Page, path_of, text_of
 from ._nodes import LOGGER, HopelessError, Warnings
+from ._position import HOLD, is_retrying, parse, pruned, records_done
 from ._steps import Call, Pause, Steps, Stopped, WrongFunctionError
 from ._types import (
     ConflictError,
@@ -33,10 +35,30 @@ RELEASE_SECONDS = 5
 HEAD_START_MS = 500
 MAX_SUSPECTS = 1_000
 MAX_COPIED_CHARACTERS = 100_000
+MAX_ERROR_CHARACTERS = 1_000
 FATAL = "the instance ended or fell silent while it handled the entry"
 
-_OFFSETS = ("next", "failed", "retried", "retryUntil", "lostBelow")
-_OF_OWNER = ("owner", "leaseMs", "serial", "waiting", "takeOvers")
+# An entry that was read longer ago may be erased by now.
+FRESH_SECONDS = 0.5
+MIN_PAGE_ENTRIES = 16
+
+_OF_OWNER = ("owner", "leaseMs", "serial", "aware", "waiting", "takeOvers")
+
+
+@dataclass(frozen=True, slots=True)
+class Options:
+    """The arguments of `consume`."""
+
+    attempts: int | None
+    lease: float
+    pause_after: int | None
+    start: Literal["oldest", "end"]
+
+    def __post_init__(self) -> None:
+        if self.attempts is not None and self.attempts < 1 or not 1 <= self.lease <= 3_600:
+            raise ValueError("attempts must be at least 1, and the lease from 1 to 3,600 s")
+        if self.pause_after is not None and self.pause_after < 1 or self.start not in ("oldest", "end"):
+            raise ValueError('pause_after must be at least 1, and start "oldest" or "end"')
 
 
 class Consumer:
@@ -48,8 +70,7 @@ class Consumer:
         name: str,
         streams: str,
         handler: Callable[[Delivery], Any],
-        attempts: int | None,
-        lease: float,
+        options: Options,
         is_stopped: Callable[[], bool],
     ) -> None:
         if not re.fullmatch(r"[A-Za-z0-9_.~:-]{1,191}", name):
@@ -57,11 +78,9 @@ class Consumer:
         self._own, self._failed = f"consumer:{name}", f"failed:{name}"
         if streams in (self._own, self._failed):
             raise ValueError(f"Consumer {name} cannot read its own stream {streams}")
-        if attempts is not None and attempts < 1 or not 1 <= lease <= 3_600:
-            raise ValueError("attempts must be at least 1, and the lease from 1 to 3,600 s")
         path_of(streams)
         self._calls, self._name, self._streams, self._handler = calls, name, streams, handler
-        self._attempts, self._lease, self._is_stopped = attempts, lease, is_stopped
+        self._options, self._lease, self._is_stopped = options, options.lease, is_stopped
         host = re.sub(r"[^!-~]", "_", socket.gethostname())[:250]
         self._self = f"{host}/{os.getpid()}/{uuid.uuid4().hex[:12]}"
         self._warnings = Warnings(f"Consumer {name}")
@@ -75,6 +94,8 @@ class Consumer:
         self._has_progress = False
         self._suspects = 0  # so many entries below `_suspect_end` may have ended the previous owner
         self._suspect_end = 0
+        self._errors: dict[str, str] = {}  # by the offset of the failing entry
+        self._page_entries = PAGE_ENTRIES
         self._interruption: LogError | None = None  # of a renewal beside the handler
 
     def run(self) -> Steps[None]:
@@ -98,7 +119,7 @@ class Consumer:
                 yield from self._stand_by(last)
                 yield from self._take_over()
                 while True:
-                    yield from (self._retry() if self._position.get("retryUntil") else self._work())
+                    yield from (self._retry() if is_retrying(self._position) else self._work())
         except ConflictError:
             pass
         except LogReplacedError:
@@ -124,45 +145,52 @@ class Consumer:
         """Returns the read of the position, or None while a command is changing it."""
         last = yield from self._page(self._own, {"from": "last"})
         self._log_id, self._expected = last.log_id, last.next
-        found = last.entries[0].data if last.entries else {"deleted": True}
-        if isinstance(found, dict) and "hold" in found:
+        try:
+            found = parse(last.entries[0].offset, last.entries[0].message) if last.entries else {"deleted": True}
+        except ValueError as error:
+            if str(error) != HOLD:
+                raise self._unusable(f"has no valid position ({error})") from None
             self._warnings.failing("a command is changing its position; if that command has failed, repeat it")
             yield Pause(0.5)
             return None
-        if isinstance(found, dict) and found.pop("deleted", False):
+        if found.pop("deleted", False):
             if self._stored and last.entries:
                 self._stored = {}
                 raise RefusedError(f"Consumer {self._name} was deleted", type="deleted")
-            if last.body.get("erased") or last.body["start"] > 0 and not self._stored:
-                LOGGER.warning("Consumer %s has no position, and the log starts at offset %s", self._name, last.body["start"])
-            found = self._position or {"generation": 0, **found, "streams": self._streams, "next": last.body["start"]}
-        self._require_valid(found, last.next)
+            found = self._position or {"generation": 0, **found, "streams": self._streams, "next": self._first_offset(last)}
+        if found["streams"] != self._streams:
+            raise self._unusable(f"has a position in {found['streams']}, not in {self._streams}")
 
         # A copy of this instance's own position is no reason to repeat the entries behind it.
         is_same = found.get("owner") == self._self and found.get("generation") == self._position.get("generation")
         done = max(found["next"], self._position["next"]) if is_same else found["next"]
         self._stored, self._position = found, {**found, "next": done}
         self._position.pop("waiting", None)
+        if not is_same or done > found["next"]:
+            self._position.pop("failing", None)
         return last
 
-    def _require_valid(self, found: Any, end: int) -> None:
-        if not isinstance(found, dict) or "next" not in found:
-            why = "has no valid position"
-        elif found.get("streams") != self._streams:
-            why = f"has a position in {found.get('streams')}, not in {self._streams}"
-        elif not all(type(found.get(name, 0)) is int and 0 <= found.get(name, 0) <= end for name in _OFFSETS):
-            why = "has a position with a wrong offset"
-        else:
-            return
+    def _first_offset(self, last: Page) -> int:
+        """Where a consumer without a position begins. One whose position was erased is not new."""
+        is_at_end = self._options.start == "end" and not last.body.get("erased")
+        offset: int = last.body["committed" if is_at_end else "start"]
+        if is_at_end:
+            LOGGER.warning("Consumer %s has no position, and begins at the end of the log, at offset %s", self._name, offset)
+        elif last.body.get("erased") or offset > 0:
+            LOGGER.warning("Consumer %s has no position, and the log starts at offset %s", self._name, offset)
+        return offset
+
+    def _unusable(self, why: str) -> RefusedError:
         rewind = f"replicated-log consumers rewind {self._name} --streams '{self._streams}' --to OFFSET"
-        raise RefusedError(f"Consumer {self._name} {why}; use another name, or run: {rewind}", type="invalid-position")
+        return RefusedError(f"Consumer {self._name} {why}; use another name, or run: {rewind}", type="invalid-position")
 
     def _store(self, changes: dict[str, Any] = {}, record: str = "", seconds: float = REQUEST_SECONDS) -> Steps[None]:
         """Stores the position with these changes, behind the record of a failed entry. A failure changes nothing."""
         self._serial += 1
-        own = {"owner": self._self, "leaseMs": round(self._lease * 1000), "serial": self._serial}
-        members = {**self._position, **own, **changes}
-        position = {name: value for name, value in members.items() if value or name in ("next", "generation")}
+        own = {"owner": self._self, "leaseMs": round(self._lease * 1000), "serial": self._serial, "aware": self._self}
+        position = pruned({**self._position, **own, **changes})
+        if "failing" in position and "owner" in position:  # the primary keeps errors only in memory
+            yield from self._calls.nodes.tell(f"v1/consumers/{self._name}/errors", text_of(self._errors).encode())
         values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
         sent = time.monotonic()
         expect = {self._own: self._expected}
@@ -210,13 +238,13 @@ class Consumer:
                 offset = page.next
             except TrimmedError:
                 unread_ms = stored_ms
-            if unread_ms is None and (self._stored.get("retryUntil") or time.monotonic() >= refresh):
+            if unread_ms is None and (is_retrying(self._stored) or time.monotonic() >= refresh):
                 unread_ms = stored_ms
         was_idle = unread_ms >= stored_ms + lease_ms
         part_ms = min(POLL_MS, lease_ms // 6 + 1)
         for _ in range(0, HEAD_START_MS if was_idle or is_stale else lease_ms, part_ms):
             yield from self._watch(part_ms)
-        if self._attempts is not None and not was_idle and not self._stored.get("waiting"):
+        if self._options.attempts is not None and not was_idle and not self._stored.get("waiting"):
             self._suspects = MAX_SUSPECTS
 
     def _take_over(self) -> Steps[None]:
@@ -237,14 +265,22 @@ class Consumer:
         """Handles one page."""
         offset = self._position["next"]
         try:
-            page = yield from self._page(self._streams, {"from": offset, "waitMs": 250 if self._has_progress else POLL_MS})
+            query: dict[str, object] = {"limit": self._page_entries, "waitMs": 250 if self._has_progress else POLL_MS}
+            page = yield from self._page(self._streams, {"from": offset, **query})
         except TrimmedError as trimmed:
-            return (yield from self._pass_trim("next", trimmed.start))
+            return (yield from self._pass_trim({"next": trimmed.start}, trimmed.start))
         if offset == 0 and page.body["start"] > 0:  # from 0, a node is silent about a stream that it has forgotten
-            return (yield from self._pass_trim("next", page.body["start"]))
-        for entry in page.entries:
-            if self._reads(entry.stream):
-                self._position["next"] = entry.offset
+            return (yield from self._pass_trim({"next": page.body["start"]}, page.body["start"]))
+        stale = time.monotonic() + FRESH_SECONDS
+        self._page_entries = min(PAGE_ENTRIES, 2 * self._page_entries)
+        for count, entry in enumerate(page.entries):
+            self._position["next"] = entry.offset
+            if count > 0 and time.monotonic() > stale:
+                self._page_entries = max(MIN_PAGE_ENTRIES, count)
+                return
+            if entry.offset in self._position.get("aside", ()):
+                self._has_progress = True
+            elif self._reads(entry.stream):
                 yield from self._handle(entry, entry.offset, self._position.get("generation", 0), {"next": entry.offset + 1})
         self._position["next"] = page.next
         if time.monotonic() >= self._sent + (PROGRESS_SECONDS if self._has_progress else REFRESH_SECONDS):
@@ -252,30 +288,34 @@ class Consumer:
         elif not page.entries:
             yield from self._watch(0)
 
-    def _pass_trim(self, member: str, start: int) -> Steps[None]:
+    def _pass_trim(self, passed: dict[str, Any], start: int) -> Steps[None]:
         LOGGER.warning("Consumer %s may have lost entries below offset %s: the log was trimmed", self._name, start)
-        until = start if member == "next" else self._position["retryUntil"]
-        yield from self._store({member: min(start, until), "lostBelow": start, "attempts": 0})
+        yield from self._store({**passed, "lostBelow": start, "attempts": 0})
 
     def _retry(self) -> Steps[None]:
-        """Handles one page of the failed entries that an operator has asked for."""
-        offset, until = self._position.get("retried", 0), self._position["retryUntil"]
-        if offset >= until:
+        """Handles one page of the failed entries that an operator has asked for, or one chosen entry."""
+        offset, until = self._position.get("retried", 0), self._position.get("retryUntil", 0)
+        if 0 < until <= offset:
             return (yield from self._store({"retryUntil": 0, "attempts": 0}))
+        if not until:
+            offset = self._position["retryOnly"][0]
+            until = offset + 1
         try:
-            page = yield from self._page(self._failed, {"from": offset})
+            page = yield from self._page(self._failed, {"from": offset, "limit": min(PAGE_ENTRIES, until - offset)})
         except TrimmedError as trimmed:
-            return (yield from self._pass_trim("retried", trimmed.start))
+            return (yield from self._pass_trim(records_done(self._position, trimmed.start), trimmed.start))
         for record in page.entries:
-            if record.offset < until:
-                self._position["retried"] = record.offset
-                passed = {"retried": record.offset + 1, "failed": max(0, self._position.get("failed", 0) - 1)}
+            if record.offset < until and record.offset not in self._position.get("closed", ()):
+                self._position.update(records_done(self._position, record.offset))
+                failed = max(0, self._position.get("failed", 0) - 1)
+                passed = {**records_done(self._position, record.offset + 1), "failed": failed}
                 entry = yield from self._original(record)
                 if entry is None:
                     self._position.update(passed)
                 else:
                     yield from self._handle(entry, record.offset, -record.offset, passed)
-        self._position["retried"] = min(until, page.next)
+        self._position.update(records_done(self._position, min(until, page.next)))
+        self._has_progress = True
 
     def _original(self, record: Entry) -> Steps[Entry | None]:
         """The entry that a record names; its copy after a trim; None if it is erased or lost."""
@@ -299,12 +339,16 @@ class Consumer:
     def _handle(self, entry: Entry, place: int, generation: int, passed: dict[str, Any]) -> Steps[None]:
         """Repeats an entry until it is handled, set aside or erased. `passed` are the position's members behind it."""
         is_suspect = self._suspects > 0 and place < self._suspect_end
-        failures, outages, why = 0, 0, FATAL
+        limit = self._options.attempts or (1 if generation < 0 else None)  # a retried entry must not stop the consumer
+        failing = {"offset": entry.offset, **({"record": place} if generation < 0 else {})}
+        failures, outages, why = self._failures_so_far(failing), 0, FATAL
         if is_suspect and self._suspects == MAX_SUSPECTS:
-            failures = self._stored.get("attempts", 0) or min(1, (self._attempts or 1) - 1)
+            failures = self._stored.get("attempts", 0) or min(1, (limit or 1) - 1)
+            if self._stored.get("attempts"):
+                self._note_failing(failing, failures, FATAL)
         self._suspects = self._suspects - 1 if is_suspect else 0
 
-        while self._attempts is None or failures < self._attempts:
+        while limit is None or failures < limit:
             if self._is_stopped():
                 raise Stopped
             # The next owner counts these attempts if the entry ends this process.
@@ -314,28 +358,52 @@ class Consumer:
                 yield from self._store()
             error = yield from self._deliver(entry, generation, failures + 1)
             if error is None:
+                passed = passed if generation < 0 else {**passed, "inARow": 0}
                 break
             if self._is_stopped():
                 raise Stopped
-            if outage := _outage(error):
+            outage = _outage(error)
+            if not outage:
+                outage, why = "" if generation < 0 else self._pause(), f"{type(error).__name__}: {error}"
+                failures += 0 if outage else 1
+                self._note_failing(failing, failures, why)
+            if outage:
                 self._warnings.failing(f"its handler is unavailable: {outage}")
                 outages += 1
                 pause = min(5, 0.25 * 2 ** min(outages - 1, 10))
             else:
-                failures, why = failures + 1, f"{type(error).__name__}: {error}"
                 LOGGER.warning("Consumer %s: attempt %s at offset %s failed", self._name, failures, entry.offset, exc_info=error)
-                pause = 0 if failures == self._attempts else min(60, 2 ** min(failures - 1, 10))
+                pause = 0 if failures == limit else min(60, 2 ** min(failures - 1, 10))
             yield from self._wait(pause, outage)
             with suppress(TrimmedError):
                 if (yield from self._reread(entry.stream, entry.offset)) is None:
                     break
         else:
+            if generation >= 0 and self._options.pause_after:
+                passed = {**passed, "inARow": self._position.get("inARow", 0) + 1}
             return (yield from self._set_aside(entry, failures, why, passed))
 
         self._position.update(passed, attempts=0)
         self._position.pop("waiting", None)
+        self._position.pop("failing", None)
         self._has_progress = True
         self._raise_interruption()
+
+    def _failures_so_far(self, failing: dict[str, int]) -> int:
+        """An operator's change of another entry ends the turn, and must not restart the count."""
+        listed = self._position.get("failing")
+        attempts = listed[0].get("attempts") if isinstance(listed, list) and listed and isinstance(listed[0], dict) else None
+        is_same = type(attempts) is int and listed == [{**failing, "attempts": attempts}]
+        return min(int(attempts or 0), (self._options.attempts or 2**31) - 1) if is_same and "record" not in failing else 0
+
+    def _note_failing(self, failing: dict[str, int], failures: int, error: str) -> None:
+        self._position["failing"] = [{**failing, "attempts": failures}]
+        self._errors = {str(failing["offset"]): _printable(error, MAX_ERROR_CHARACTERS)}
+
+    def _pause(self) -> str:
+        """Why a failure counts as an outage; empty if it does not."""
+        count, limit = self._position.get("inARow", 0), self._options.pause_after
+        return f"{count} entries in a row were set aside, and the next one fails too" if limit and count >= limit else ""
 
     def _deliver(self, entry: Entry, generation: int, attempt: int) -> Steps[Exception | None]:
         delivery = Delivery(
@@ -358,18 +426,20 @@ class Consumer:
             raise interruption
 
     def _wait(self, seconds: float, outage: str) -> Steps[None]:
-        """Keeps the lease, and tells operators of an outage."""
+        """Keeps the lease, and tells operators of a failure or an outage."""
         end = time.monotonic() + seconds
         while time.monotonic() < end:
-            if self._stored.get("waiting", "") != outage or time.monotonic() >= self._sent + self._lease / 3:
+            is_told = self._stored.get("waiting", "") == outage and self._stored.get("failing") == self._position.get("failing")
+            if not is_told or time.monotonic() >= self._sent + self._lease / 3:
                 yield from self._store({"waiting": outage})
             yield from self._watch(max(1, round(1000 * min(POLL_MS / 1000, self._lease / 3, end - time.monotonic()))))
 
     def _set_aside(self, entry: Entry, attempts: int, why: str, passed: dict[str, Any]) -> Steps[None]:
         # The stream and the offset come first, because the log finds the record by them when the entry is erased.
         record: dict[str, object] = {"stream": entry.stream, "offset": entry.offset}
-        record |= {"attempts": attempts, "error": _printable(why, 1_000)}
-        changes = {**passed, "failed": {**self._position, **passed}.get("failed", 0) + 1, "attempts": 0, "waiting": ""}
+        record |= {"attempts": attempts, "error": _printable(why, MAX_ERROR_CHARACTERS)}
+        failed = {**self._position, **passed}.get("failed", 0) + 1
+        changes = {**passed, "failed": failed, "attempts": 0, "waiting": "", "failing": None}
         LOGGER.warning("Consumer %s sets the entry at offset %s aside in %s", self._name, entry.offset, self._failed)
         if len(entry.message) <= MAX_COPIED_CHARACTERS:
             try:

@@ -7,13 +7,13 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import Any, cast
+from typing import Any, Literal, cast
 
 import httpx
 
 from . import _settings
 from ._calls import Calls, Start, WriteConcern
-from ._consumer import Consumer
+from ._consumer import Consumer, Options
 from ._nodes import Nodes
 from ._steps import Call, Emit, Pause, Send, Step, Steps, Stopped, T, WrongFunctionError
 from ._types import Appended, Delivery, Entry
@@ -126,16 +126,20 @@ class Log:
         *,
         attempts: int | None = None,
         lease: float = 15,
+        pause_after: int | None = None,
+        start: Literal["oldest", "end"] = "oldest",
         stop: threading.Event | None = None,
     ) -> None:
         """Calls the handler for each entry, in order and at least once, until `stop` is set or Ctrl-C comes.
 
         If the handler raises, the entry is repeated; after `attempts` it is set aside. Of all instances with one name, one is
-        active. Another one takes over once that has been silent for `lease` seconds.
+        active. Another one takes over once that has been silent for `lease` seconds. After `pause_after` entries in a row are
+        set aside, further failures count as an outage. A consumer without a position begins at `start`.
         """
         if inspect.iscoroutinefunction(handler):
             raise TypeError("An async function needs AsyncLog")
-        self._run(Consumer(self._calls, name, streams, handler, attempts, lease, self._is_stopped(stop)).run())
+        options = Options(attempts, lease, pause_after, start)
+        self._run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     def close(self) -> None:
         """Closes the connections. Stop consumers first, so that they can release their names."""

@@ -8,6 +8,7 @@ import socket
 import ssl
 import time
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -20,6 +21,7 @@ from ._types import ConflictError, LogReplacedError, OutcomeUnknownError, Refuse
 LOGGER = logging.getLogger("replicated_log")
 
 ANSWER_SECONDS = 5
+TELL_SECONDS = 1
 SLOWEST_BYTES_PER_SECOND = 100_000
 LONGEST_PAUSE_SECONDS = 1
 
@@ -130,6 +132,11 @@ class Nodes:
             if tries % len(self.urls) == 0:
                 longest = min(LONGEST_PAUSE_SECONDS, 0.05 * 2 ** min(tries // len(self.urls), 10))
                 yield Pause(min(random.uniform(longest / 2, longest), deadline - time.monotonic()))
+
+    def tell(self, path: str, body: bytes) -> Steps[None]:
+        """Posts JSON to one node, once. The result does not matter."""
+        with suppress(RefusedError):
+            yield from self._try(self.urls[self._current], path, body, {"Content-Type": "application/json"}, TELL_SECONDS)
 
     def clean(self, deadline: float) -> Steps[bool]:
         """Empties the log through the testing API of the first node; False if that is not the primary."""

@@ -10,6 +10,8 @@ tags:
     description: Append and read
   - name: Streams
     description: Entries that carry the name of a stream, and one order over all of them
+  - name: Consumers
+    description: What each consumer has handled and is stuck on, and the changes of operators. Any node forwards these calls to the primary
   - name: Cluster
     description: The nodes, their roles and their health
 security:
@@ -702,6 +704,287 @@ paths:
         "500": { $ref: "#/components/responses/problem" }
         "503": { $ref: "#/components/responses/problem" }
 
+  /api/v1/consumers:
+    get:
+      tags: [Consumers]
+      operationId: listConsumers
+      summary: List the consumers
+      description: >-
+        The consumers whose positions the token may read, in the order of their names, whether they run or not. The search for
+        unread entries ends after a quarter of a second, and continues with the next call.
+      parameters:
+        - name: after
+          in: query
+          description: The member next of the previous page
+          schema: { type: string }
+        - name: limit
+          in: query
+          description: The most consumers in the answer
+          schema: { type: integer, minimum: 1, maximum: 1000, default: 1000 }
+      responses:
+        "200":
+          description: A page of consumers
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConsumerList" }
+              examples:
+                billing:
+                  value: { consumers: [{ name: billing, problems: [], failing: [], failed: 0, retrying: false, mayHaveLost: false, unread: { count: 0, complete: true }, streams: order-*, position: 1200, generation: 0, storedAt: 1767225600000 }] }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
+  /api/v1/consumers/{name}:
+    get:
+      tags: [Consumers]
+      operationId: showConsumer
+      summary: Show one consumer
+      description: As in the list, and with the failed entries if the token may read failed:NAME.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+        - name: from
+          in: query
+          description: The member next of the previous page of failed entries
+          schema: { type: integer, format: int64, minimum: 0 }
+        - name: limit
+          in: query
+          description: The most failed entries in the answer
+          schema: { type: integer, minimum: 0, maximum: 1000, default: 100 }
+      responses:
+        "200":
+          description: The consumer
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Consumer" }
+              examples:
+                billing:
+                  value: { name: billing, problems: [], failing: [], failed: 0, retrying: false, mayHaveLost: false, unread: { count: 0, complete: true }, streams: order-*, position: 1200, generation: 0, storedAt: 1767225600000, failedEntries: [], end: 1207 }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+    delete:
+      tags: [Consumers]
+      operationId: deleteConsumer
+      summary: Delete a consumer
+      description: Removes the consumer from lists and metrics, and ends its running instances.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+      responses:
+        "200":
+          description: The deletion is committed
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConsumerMove" }
+              examples:
+                billing:
+                  value: { before: { streams: order-*, position: 1200, generation: 0 } }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
+  /api/v1/consumers/{name}/set-aside:
+    post:
+      tags: [Consumers]
+      operationId: setEntryAside
+      summary: Set one entry aside
+      description: >-
+        Makes an unread entry a failed one, so that the consumer continues without it. No other entry is affected, and the
+        generation stays. The token must also read the streams of the consumer.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/SetAside" }
+            examples:
+              billing:
+                value: { offset: 1200 }
+      responses:
+        "200":
+          description: The change is committed; entries is 0 if the entry was a failed one already
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConsumerChange" }
+              examples:
+                billing:
+                  value: { entries: 1, mayHaveLost: false }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
+  /api/v1/consumers/{name}/retry:
+    post:
+      tags: [Consumers]
+      operationId: retryEntries
+      summary: Retry failed entries
+      description: >-
+        The consumer delivers these entries again, before any other one. An entry that fails again is set aside again.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Retry" }
+            examples:
+              billing:
+                value: { offsets: [1200] }
+      responses:
+        "200":
+          description: The request is committed; an instance does the work, now or at its next start
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConsumerChange" }
+              examples:
+                billing:
+                  value: { entries: 1, mayHaveLost: false }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
+  /api/v1/consumers/{name}/dismiss:
+    post:
+      tags: [Consumers]
+      operationId: dismissEntries
+      summary: Dismiss failed entries
+      description: >-
+        Accepts that these entries stay unhandled. Without offsets, it also dismisses a loss. The records stay in failed:NAME.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Dismiss" }
+            examples:
+              billing:
+                value: { offsets: [1200] }
+      responses:
+        "200":
+          description: The change is committed
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConsumerChange" }
+              examples:
+                billing:
+                  value: { entries: 1, mayHaveLost: false }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
+  /api/v1/consumers/{name}/rewind:
+    post:
+      tags: [Consumers]
+      operationId: rewindConsumer
+      summary: Move the position
+      description: >-
+        Moves the position backwards or forwards, and raises the generation. The consumer need not exist if streams is given.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/Rewind" }
+            examples:
+              billing:
+                value: { to: 1300 }
+      responses:
+        "200":
+          description: The new position, which is committed unless this is a dry run
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConsumerMove" }
+              examples:
+                billing:
+                  value: { streams: order-*, position: 1300, generation: 1, before: { streams: order-*, position: 1200, generation: 0 }, passed: { count: 37, complete: true } }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "404": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "429": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+        "507": { $ref: "#/components/responses/problem" }
+
+  /api/v1/consumers/{name}/errors:
+    post:
+      tags: [Consumers]
+      operationId: reportErrors
+      summary: Report the errors of failing entries
+      description: >-
+        For the active instance. The primary keeps the errors in memory, and shows those whose entries the position names as failing.
+      parameters:
+        - $ref: "#/components/parameters/consumer"
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: "#/components/schemas/HandlerErrors" }
+            examples:
+              billing:
+                value: { "1200": no account }
+      responses:
+        "200":
+          description: The primary has the errors
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ErrorsTaken" }
+              examples:
+                billing:
+                  value: { entries: 1 }
+        "400": { $ref: "#/components/responses/problem" }
+        "401": { $ref: "#/components/responses/problem" }
+        "403": { $ref: "#/components/responses/problem" }
+        "408": { $ref: "#/components/responses/problem" }
+        "413": { $ref: "#/components/responses/problem" }
+        "415": { $ref: "#/components/responses/problem" }
+        "500": { $ref: "#/components/responses/problem" }
+        "503": { $ref: "#/components/responses/problem" }
+
   /api/v1/cluster:
     get:
       tags: [Cluster]
@@ -1023,6 +1306,13 @@ components:
         The token may also be the password of Basic authentication
 
   parameters:
+    consumer:
+      name: name
+      in: path
+      required: true
+      description: "The name of the consumer. The names . and .. need the prefix consumer:"
+      schema: { type: string }
+      example: billing
     w:
       name: w
       in: query
@@ -1302,6 +1592,143 @@ components:
                 appended: "no"
 
   schemas:
+    ConsumerList:
+      type: object
+      description: A page of consumers
+      required: [consumers]
+      properties:
+        consumers:
+          type: array
+          items: { $ref: "#/components/schemas/Consumer" }
+          description: "In the order of their names"
+        next: { type: string, description: "Only if further consumers follow" }
+    Consumer:
+      type: object
+      description: A consumer, as of its newest position. One with an invalid position has only name, problems and invalid
+      required: [name, problems]
+      properties:
+        name: { type: string, description: "Of the consumer" }
+        problems:
+          type: array
+          items: { type: string }
+          description: "What an operator must attend to, in words that may change; empty for nothing"
+        invalid: { type: string, description: "Why the newest entry of consumer:NAME is no position" }
+        failing:
+          type: array
+          items: { $ref: "#/components/schemas/ConsumerEntry" }
+          description: "Up to ten entries that the owner is failing on, the oldest first"
+        failed: { type: integer, format: int64, description: "The entries that were set aside, and are neither retried nor dismissed" }
+        retrying: { type: boolean, description: "True until an instance has finished a retry" }
+        mayHaveLost: { type: boolean, description: "True if a trim may have removed unhandled entries" }
+        waiting: { type: string, description: "Why the handler is unavailable" }
+        unread: { $ref: "#/components/schemas/UnreadEntries" }
+        streams: { type: string, description: "What the consumer reads" }
+        position: { type: integer, format: int64, description: "The entries below this offset are handled or set aside" }
+        generation: { type: integer, format: int64, description: "Rises with each rewind" }
+        storedAt: { type: integer, format: int64, description: "The time of the position, in milliseconds since 1970" }
+        owner: { type: string, description: "The active instance" }
+        failedEntries:
+          type: array
+          items: { $ref: "#/components/schemas/ConsumerEntry" }
+          description: "Only for one consumer: a page of its failed entries, the oldest record first"
+        next: { type: integer, format: int64, description: "Only if further failed entries follow" }
+        end: { type: integer, format: int64, description: "Only for one consumer: the answer counts the records below this offset" }
+    ConsumerEntry:
+      type: object
+      description: An unread, failing or failed entry
+      properties:
+        offset: { type: integer, format: int64, description: "Of the entry; missing for a record that names none" }
+        stream: { type: string, description: "Of the entry" }
+        timestamp: { type: integer, format: int64, description: "Of an unread entry, or of the record of a failed one" }
+        attempts: { type: integer, format: int64, description: "The failed attempts; 0 if the handler is unavailable for the entry" }
+        error: { type: string, description: "The last error. It needs the right to read failed:NAME. For a failing entry, it is missing until the instance has told this primary" }
+        retrying: { type: boolean, description: "True if a retry is to deliver this failed entry" }
+        record: { type: integer, format: int64, description: "The offset of the record in failed:NAME" }
+    UnreadEntries:
+      type: object
+      description: Entries that a consumer has not stored as handled. Missing if the token may not read its streams
+      required: [count, complete]
+      properties:
+        count: { type: integer, format: int64, description: "Counted up to about 10,000" }
+        complete: { type: boolean, description: "False if there may be more" }
+        oldest: { $ref: "#/components/schemas/ConsumerEntry" }
+    SetAside:
+      type: object
+      description: One entry
+      additionalProperties: false
+      required: [offset]
+      properties:
+        offset: { type: integer, format: int64, minimum: 0, description: Of the entry }
+    Retry:
+      type: object
+      description: Some failed entries, or all
+      additionalProperties: false
+      properties:
+        offsets:
+          type: array
+          items: { type: integer, format: int64, minimum: 0 }
+          minItems: 1
+          maxItems: 500
+          description: The offsets of failed entries. Without this member, all of them
+    Dismiss:
+      type: object
+      description: Some failed entries, or all
+      additionalProperties: false
+      properties:
+        offsets:
+          type: array
+          items: { type: integer, format: int64, minimum: 0 }
+          minItems: 1
+          maxItems: 500
+          description: The offsets of failed entries. Without this member, all of them
+        before: { type: integer, format: int64, description: "Instead of offsets: all whose records are below this offset, such as the member end of a consumer" }
+    Rewind:
+      type: object
+      description: A new position, by either to or since
+      additionalProperties: false
+      properties:
+        to:
+          description: The next offset to handle, start or end
+          oneOf:
+            - { type: integer, format: int64, minimum: 0 }
+            - { type: string, enum: [start, end] }
+        since: { type: string, format: date-time, description: Handle the entries from this time on }
+        streams: { type: string, description: "What the consumer reads from now on: a stream, or a prefix and *" }
+        dryRun: { type: boolean, description: "Change nothing" }
+    ConsumerChange:
+      type: object
+      description: The result of a change of failed entries
+      required: [entries, mayHaveLost]
+      properties:
+        entries: { type: integer, format: int64, description: "The number of entries that the change concerns" }
+        mayHaveLost: { type: boolean, description: "True if the position records a loss, such as of trimmed records" }
+    ConsumerMove:
+      type: object
+      description: The position after a rewind; a deletion has only before
+      properties:
+        streams: { type: string, description: "What the consumer reads" }
+        position: { type: integer, format: int64, description: "The next offset to handle" }
+        generation: { type: integer, format: int64, description: "Rises with each rewind" }
+        before: { $ref: "#/components/schemas/ConsumerPlace" }
+        passed: { $ref: "#/components/schemas/UnreadEntries" }
+    ConsumerPlace:
+      type: object
+      description: The position that was replaced
+      required: [streams, position, generation]
+      properties:
+        streams: { type: string, description: "What the consumer reads" }
+        position: { type: integer, format: int64, description: "The next offset to handle" }
+        generation: { type: integer, format: int64, description: "Rises with each rewind" }
+    HandlerErrors:
+      type: object
+      description: Up to ten errors, by the offsets of their entries. The primary keeps 1,000 characters of each
+      additionalProperties: { type: string }
+    ErrorsTaken:
+      type: object
+      description: The answer to a report of errors
+      required: [entries]
+      properties:
+        entries: { type: integer, format: int64, description: "The number of errors in the report" }
 
     level:
       type: string
@@ -2102,6 +2529,7 @@ components:
             - urn:replicated-log:problem:unauthorized
             - urn:replicated-log:problem:forbidden
             - urn:replicated-log:problem:not-found
+            - urn:replicated-log:problem:no-such-consumer
             - urn:replicated-log:problem:method-not-allowed
             - urn:replicated-log:problem:too-slow
             - urn:replicated-log:problem:foreign-log
@@ -2118,6 +2546,7 @@ components:
             - urn:replicated-log:problem:cannot-trim
             - urn:replicated-log:problem:cannot-erase
             - urn:replicated-log:problem:nothing-to-erase
+            - urn:replicated-log:problem:cannot-change-consumer
             - urn:replicated-log:problem:key-forgotten
             - urn:replicated-log:problem:too-many-streams
             - urn:replicated-log:problem:log-replaced

@@ -37,6 +37,7 @@ export class Refused extends Error {
   constructor(status, problem) {
     super(problem.detail ?? problem.title ?? `Status ${status}`);
     this.status = status;
+    this.type = String(problem.type ?? '');
     this.hadToken = false;
     /** Whether an append was stored: no, or unknown. */
     this.appended = problem.appended ?? 'unknown';

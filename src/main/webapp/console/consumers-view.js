@@ -1,23 +1,36 @@
-// The view "Consumers": a table of all, or one consumer with its failed entries and the commands for it.
+// The view "Consumers": a table of all, or one consumer with its failing and failed entries. The node decides; this view only asks.
 
-import { address, link } from './address.js';
-import { json } from './api.js';
+import { address } from './address.js';
+import { json, Refused } from './api.js';
 import { $, element, field, list, number, say, span, time } from './page.js';
-import { dismiss, failedRecords, retry, rewind, setAside } from './positions.js';
 import { ask } from './question.js';
 import { Rights } from './rights.js';
-import { Selection } from './selection.js';
-import { MAX_CONSUMERS, MAX_COUNTED, Survey } from './survey.js';
 
-/** @typedef {import('./survey.js').Consumer} Consumer */
+/**
+ * An entry in an answer of /api/v1/consumers.
+ * @typedef {{ offset?: number, stream?: string, timestamp?: number, attempts?: number, error?: string, retrying?: boolean, record?: number }} Entry
+ */
+
+/**
+ * @typedef {object} Consumer
+ * @property {string} name
+ * @property {string[]} problems
+ * @property {string} [streams] missing for an invalid position, as are the following ones
+ * @property {number} [position]
+ * @property {string} [owner]
+ * @property {{ count: number, complete: boolean, oldest?: Entry }} [unread] missing if the token may not read the streams
+ * @property {Entry[]} [failing]
+ * @property {number} [failed]
+ * @property {boolean} [retrying]
+ * @property {boolean} [mayHaveLost]
+ * @property {Entry[]} [failedEntries]
+ * @property {number} [end]
+ */
 
 const PERIOD_MS = 2000;
-
-/** The age from which an unread entry is a problem. */
-const BEHIND_MS = 60_000;
+const MAX_CONSUMERS = 200;
 
 export class ConsumersView {
-  #survey = new Survey();
   #rights = new Rights();
   #name = '';
 
@@ -27,37 +40,69 @@ export class ConsumersView {
   /** @type {Consumer | undefined} the one that is shown alone */
   #one;
 
-  /** The listed records of failed entries: their range, and the end of the log when they were read. */
-  #listed = { range: '', end: 0 };
-
   constructor() {
-    const act = (/** @type {string} */ what, /** @type {string} */ effect, /** @type {() => Promise<unknown>} */ run) => ask({ what, effect, run }, $('changed'));
-    $('retry').addEventListener('click', () => {
-      const { name, failed, stored } = this.#one;
-      act(`Retry ${entries(failed)}`, `${name} handles the failed entries again, before any other one${stored.owner ? '' : ', once an instance runs'}. `
-        + 'An entry that fails again is set aside again.', () => retry(name));
-    });
+    $('retry').addEventListener('click', () => this.#askRetry(entries(this.#one.failed), {}));
     $('dismiss').addEventListener('click', () => {
-      const [{ name, failed }, { end }] = [this.#one, this.#listed];
-      act(`Dismiss ${failed ? entries(failed) : 'the loss'}`, `The consumer ${name} never handles these entries, and no alert shows them any more. `
-        + `The records stay in failed:${name}.`, () => dismiss(name, end));
+      const { failed, end } = this.#one;
+      this.#askDismiss(failed ? entries(failed) : 'the loss', { before: end });
     });
-    $('skip').addEventListener('click', () => {
-      const { name, unread, stored } = this.#one;
-      act(`Set entry ${unread.offset} aside`, `${name} continues without this entry of ${unread.stream}. The entry is listed as a failed one, `
-        + 'so you can retry it later.', () => setAside(name, unread, stored.generation ?? 0));
-    });
-    $('rewind').addEventListener('submit', async (event) => {
+    $('skip').addEventListener('click', () => this.#askSetAside(this.#one.unread.oldest.offset));
+    onButton($('failing'), (offset) => this.#askSetAside(offset));
+    onButton($('failed'), (offset, button) => (button.classList.contains('retry')
+      ? this.#askRetry(`entry ${offset}`, { offsets: [offset] }) : this.#askDismiss(`entry ${offset}`, { offsets: [offset] })));
+    $('rewind').addEventListener('submit', (event) => {
       event.preventDefault();
-      const { name, stored } = this.#one;
-      try {
-        const to = await target(stored.streams);
-        act(`Move ${name} to offset ${to}`, to <= stored.next ? `${name} handles all its entries from there on again, also those that it has handled.`
-          : `The consumer ${name} never handles its entries from offset ${stored.next} to before ${to}.`, () => rewind(name, to));
-      } catch (error) {
-        Object.assign($('changed'), { className: 'state bad', textContent: error.message });
-      }
+      this.#askRewind().catch((error) => Object.assign($('changed'), { className: 'state bad', textContent: error.message }));
     });
+  }
+
+  /**
+   * @param {string} what
+   * @param {string} effect
+   * @param {string} route
+   * @param {object} body
+   */
+  #ask(what, effect, route, body) {
+    const { name } = this.#one;
+    ask({ what, effect, run: () => post(name, route, body) }, $('changed'));
+  }
+
+  /** @param {number} offset */
+  #askSetAside(offset) {
+    this.#ask(`Set entry ${offset} aside`, `${this.#one.name} continues without this entry, and no other entry is affected. `
+      + 'The entry is listed as a failed one, so you can retry it later.', 'set-aside', { offset });
+  }
+
+  /**
+   * @param {string} which
+   * @param {object} body
+   */
+  #askRetry(which, body) {
+    const { name, owner } = this.#one;
+    this.#ask(`Retry ${which}`, `${name} handles ${which} again, before any other entry${owner ? '' : ', once an instance runs'}. `
+      + 'An entry that fails again is set aside again.', 'retry', body);
+  }
+
+  /**
+   * @param {string} which
+   * @param {object} body
+   */
+  #askDismiss(which, body) {
+    const { name } = this.#one;
+    this.#ask(`Dismiss ${which}`, `The consumer ${name} never handles what you dismiss, and no alert shows that any more. `
+      + `The records stay in failed:${name}.`, 'dismiss', body);
+  }
+
+  async #askRewind() {
+    const [offset, at] = [field('rewind-offset').value, field('rewind-time').value];
+    if ((offset === '') === (at === '')) throw new Error('Give either an offset or a time');
+    const { name } = this.#one;
+    const target = offset ? { to: Number(offset) } : { since: new Date(at).toISOString() };
+    const { position, before, passed } = await post(name, 'rewind', { ...target, dryRun: true });
+    const effect = position <= before.position ? `${name} handles all its entries from there on again, also those that it has handled.`
+      : `The consumer ${name} never handles its entries from offset ${before.position} to before ${position}`
+        + `${passed ? `; that passes ${counted(passed, 'unhandled ')}` : ''}. To skip only one entry, set it aside instead.`;
+    this.#ask(`Move ${name} to offset ${position}`, effect, 'rewind', { to: position });
   }
 
   /**
@@ -66,18 +111,17 @@ export class ConsumersView {
    */
   async show({ name = '' }, rights) {
     const visit = ++this.#visits;
-    [this.#name, this.#rights, this.#listed] = [name, rights, { range: '', end: 0 }];
+    [this.#name, this.#rights] = [name, rights];
     $('consumer').hidden = true;
     $('consumers-table').hidden = true;
     say($('changed'), '');
-    $('failed').replaceChildren();
     /** @type {HTMLFormElement} */ ($('rewind')).reset();
     say($('consumers-state'), rights.maySome('reader') ? 'Loading …' : 'Your token may not read consumers');
     while (visit === this.#visits && rights.maySome('reader')) {
       try {
         if (!document.hidden) await this.#refresh(visit);
       } catch (error) {
-        if (visit === this.#visits) say($('consumers-state'), `Not up to date: ${error.message}`);
+        if (visit === this.#visits) say($('consumers-state'), `Not up to date: ${explain(error)}`);
       }
       await new Promise((done) => setTimeout(done, PERIOD_MS));
     }
@@ -87,59 +131,91 @@ export class ConsumersView {
     this.#visits++;
   }
 
+  /** @returns {Promise<{ consumers: Consumer[], next?: string }>} */
+  async #read() {
+    if (!this.#name) return json(`api/v1/consumers?limit=${MAX_CONSUMERS}`);
+    try {
+      return { consumers: this.#rights.may('reader', `consumer:${this.#name}`) ? [await json(path(this.#name))] : [] };
+    } catch (error) {
+      if (error instanceof Refused && error.type.endsWith('no-such-consumer')) return { consumers: [] };
+      throw error;
+    }
+  }
+
   /** @param {number} visit */
   async #refresh(visit) {
-    const consumers = await this.#survey.refresh(this.#rights, this.#name);
-    const [one] = this.#name ? consumers : [];
-    const failed = one?.stored && one.failedRange !== this.#listed.range && this.#rights.may('reader', `failed:${one.name}`)
-      ? await failedRecords(one.name, one.stored.retried ?? 0, MAX_COUNTED) : null;
-    const end = failed?.records.length === MAX_COUNTED ? (await json('api/v1/cluster')).committed : failed?.end;
+    const { consumers, next } = await this.#read();
     if (visit !== this.#visits) return;
-    list($('consumers-table').querySelector('tbody'), consumers.slice(0, MAX_CONSUMERS), row, fill);
+    list($('consumers-table').querySelector('tbody'), consumers, row, fill);
     $('consumers-table').hidden = consumers.length === 0;
     const none = this.#name ? `There is no consumer ${this.#name}` : 'The log has no consumer';
     say($('consumers-state'), consumers.length === 0 ? `${none}${this.#rights.has('log-reader') ? '' : ' that your token may read'}.`
-      : consumers.length > MAX_CONSUMERS ? `The first ${MAX_CONSUMERS}; "replicated-log consumers" lists all.` : '');
-    this.#one = one;
-    $('consumer').hidden = !one?.stored;
-    if (failed) {
-      this.#listed = { range: one.failedRange, end };
-      $('failed').replaceChildren(...failed.records.map(record));
-    }
-    if (one?.stored) this.#drawOne(one);
+      : next ? `The first ${MAX_CONSUMERS}; "replicated-log consumers" lists all.` : '');
+    this.#one = this.#name ? consumers[0] : undefined;
+    $('consumer').hidden = !this.#one?.streams;
+    if (this.#one?.streams) this.#drawOne(this.#one);
   }
 
   /** @param {Consumer} consumer */
-  #drawOne({ name, stored, unread, failed, mayHaveLost }) {
+  #drawOne({ name, unread, failing, failed, failedEntries = [], retrying, mayHaveLost }) {
     const mayChange = this.#rights.may('writer', `consumer:${name}`);
-    $('unread').hidden = !unread;
-    if (unread) {
-      const { stream, offset } = unread;
-      Object.assign($('unread').querySelector('a'), { href: address('entries', { stream, offset }), textContent: `entry ${offset} of ${stream}` });
-    }
-    const listed = $('failed').children.length;
-    say($('failed-title'), failed === 0 ? 'No entry is set aside' : `${entries(failed)}${failed > listed ? `; ${listed} are listed` : ''}`);
+    const maySetAside = mayChange && this.#rights.may('writer', `failed:${name}`) && unread !== undefined;
+    $('failing-title').hidden = failing.length === 0;
+    list($('failing'), failing, () => item(['set-aside', 'Set aside …']), (place, entry) => fillItem(place, entry, stillFails(entry), maySetAside));
+
+    // While another entry fails or is retried, the oldest unread one is not the cause.
+    $('unread').hidden = !unread?.oldest || failing.length > 0 || retrying;
+    if (unread?.oldest) point($('unread').querySelector('a'), unread.oldest, 'entry');
+    $('skip').hidden = !maySetAside;
+
+    say($('failed-title'), failed === 0 ? 'No entry is set aside' : `${entries(failed)}${failed > failedEntries.length ? `; ${failedEntries.length} are listed` : ''}`);
+    list($('failed'), failedEntries, () => item(['retry', 'Retry …'], ['dismiss', 'Dismiss …']), (place, entry) => fillItem(place, entry, wasSetAside(entry), mayChange));
     $('retry').hidden = !mayChange || failed === 0;
     $('dismiss').hidden = !mayChange || (failed === 0 && !mayHaveLost);
-    $('skip').hidden = !mayChange || !this.#rights.may('writer', `failed:${name}`) || !stored.owner || stored.serial === 0;
     $('rewind').hidden = !mayChange;
-    $('may-not-change').hidden = mayChange;
-    say($('may-not-change'), `To retry, dismiss or rewind, a token needs the role log-consumer:${name}.`);
+    $('may-not-change').hidden = maySetAside;
+    say($('may-not-change'), mayChange ? 'To set an entry aside, a token must also read the streams of this consumer.'
+      : `To retry, dismiss or rewind, a token needs the role log-consumer:${name}.`);
   }
 }
 
-/** The offset that the form names, by itself or by a time. @param {string} stream */
-async function target(stream) {
-  const [offset, at] = [field('rewind-offset').value, field('rewind-time').value];
-  if ((offset === '') === (at === '')) throw new Error('Give either an offset or a time');
-  if (offset) return Number(offset);
-  const since = new Date(at).toISOString();
-  return (await json(new Selection({ stream }).path({ since, until: since, limit: 1 }))).next;
+/** @param {string} name the names . and .. would disappear from the URL */
+function path(name) {
+  return `api/v1/consumers/${/^\.{1,2}$/.test(name) ? 'consumer:' : ''}${encodeURIComponent(name)}`;
+}
+
+/**
+ * @param {string} name
+ * @param {string} route
+ * @param {object} body
+ */
+function post(name, route, body) {
+  return json(`${path(name)}/${route}`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) });
+}
+
+/** @param {Error} error */
+function explain(error) {
+  return error instanceof Refused && error.status === 404 ? 'this view needs release 0.6.0 on the primary' : error.message;
+}
+
+/**
+ * @param {HTMLElement} place
+ * @param {(offset: number, button: HTMLElement) => void} act
+ */
+function onButton(place, act) {
+  place.addEventListener('click', ({ target }) => {
+    if (target instanceof HTMLButtonElement) act(Number(target.closest('li').dataset.offset), target);
+  });
 }
 
 /** @param {number} count */
 function entries(count) {
   return `${number.format(count)} failed ${count === 1 ? 'entry' : 'entries'}`;
+}
+
+/** @param {{ count: number, complete: boolean }} some */
+function counted({ count, complete }, kind = '') {
+  return `${complete ? '' : 'at least '}${number.format(count)} ${kind}${count === 1 ? 'entry' : 'entries'}`;
 }
 
 function row() {
@@ -158,53 +234,69 @@ function row() {
  * @param {HTMLElement} place
  * @param {Consumer} consumer
  */
-function fill(place, consumer) {
-  const { name, stored, failed } = consumer;
-  const trouble = problem(consumer);
-  const texts = stored
-    ? [name, trouble || 'none', lag(consumer), failed ? number.format(failed) : '', stored.streams, String(stored.next), stored.owner || 'none']
+function fill(place, { name, problems, streams, position, owner, unread, failed }) {
+  const trouble = problems.join('; ');
+  const texts = streams
+    ? [name, trouble || 'none', lag(unread), failed ? number.format(failed) : '', streams, String(position), owner ?? 'none']
     : [name, trouble, '', '', '', '', ''];
   texts.forEach((text, i) => say(place.children[i].querySelector('a') ?? place.children[i], text));
-  const [own, failures, streams] = place.querySelectorAll('a');
+  const [own, failures, selection] = place.querySelectorAll('a');
   own.href = failures.href = address('consumers', { name });
-  streams.href = address('entries', { stream: stored?.streams ?? '' });
-  for (const one of [failures, streams]) one.hidden = one.textContent === '';
+  selection.href = address('entries', { stream: streams ?? '' });
+  for (const one of [failures, selection]) one.hidden = one.textContent === '';
   place.children[1].classList.toggle('warn', trouble !== '');
 }
 
-/** @param {Consumer} consumer */
-function lag({ isForbidden, unread, isSearched }) {
-  if (isForbidden) return 'the token may not read its streams';
-  return unread ? `${span(Date.now() - unread.timestamp)} behind` : isSearched ? 'none' : 'searching …';
+/** @param {Consumer['unread']} unread */
+function lag(unread) {
+  if (!unread) return 'the token may not read its streams';
+  return unread.oldest ? `${span(Date.now() - unread.oldest.timestamp)} behind, ${counted(unread)}` : unread.complete ? 'none' : 'searching …';
 }
 
-/** Empty for a consumer that needs no attention. @param {Consumer} consumer */
-function problem(consumer) {
-  const { stored, invalid, failed, mayHaveLost } = consumer;
-  if (!stored) return `Invalid position: ${invalid}. "replicated-log consumers rewind --streams" repairs it.`;
-  const setAside = stored.retryUntil ? `Retrying ${entries(failed)}${stored.owner ? '' : ' once an instance runs'}.` : `Has set aside ${entries(failed)}.`;
-  return [obstacle(consumer), failed > 0 && setAside, mayHaveLost && 'May have lost trimmed entries.'].filter(Boolean).join(' ');
-}
-
-/** @param {Consumer} consumer */
-function obstacle({ stored, storedAt, unread }) {
-  if (stored.owner && typeof stored.waiting === 'string' && stored.waiting) {
-    return `Waits for its handler: ${stored.waiting.slice(0, 300)}. It continues by itself once the handler works.`;
-  }
-  if (!unread || Date.now() - unread.timestamp < BEHIND_MS) return '';
-  if (!stored.owner) return `No instance owns it since ${time(storedAt)}; start one.`;
-  if (stored.serial === 0 && Date.now() - storedAt < BEHIND_MS) return 'The position was just changed; its instance continues there in a moment.';
-  return Date.now() - storedAt > Math.max(BEHIND_MS, 2 * (stored.leaseMs ?? 0))
-    ? `Its instance has been silent since ${time(storedAt)}; restart it.`
-    : `Its instance runs, but has not finished entry ${unread.offset}. If that stays, its handler hangs or fails there; the service's own log has the error.`;
-}
-
-/** @param {Awaited<ReturnType<typeof failedRecords>>['records'][number]} failed */
-function record({ at, timestamp, stream, offset, attempts, error }) {
+/** @param {[string, string][]} buttons the class and the text of each */
+function item(...buttons) {
+  const tools = element('div', 'tools');
+  tools.append(element('a'), element('span', 'soft'), ...buttons.map(([kind, text]) => Object.assign(element('button', kind, text), { type: 'button' })));
   const made = element('li');
-  const original = typeof stream === 'string' && Number.isInteger(offset)
-    ? link(`Entry ${offset} of ${stream}`, 'entries', { stream, offset }) : element('span', '', `Record ${at} names no entry`);
-  const tried = Number.isInteger(attempts) && attempts > 0 ? ` after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}` : '';
-  made.append(original, element('span', 'soft', ` was set aside at ${time(timestamp)}${tried}`), element('pre', '', String(error ?? '').slice(0, 2000)));
+  made.append(tools, element('pre'));
   return made;
+}
+
+/**
+ * @param {HTMLElement} place
+ * @param {Entry} entry
+ * @param {string} state
+ * @param {boolean} mayChange
+ */
+function fillItem(place, entry, state, mayChange) {
+  place.dataset.offset = String(entry.offset);
+  point(place.querySelector('a'), entry, 'Entry');
+  say(place.querySelector('span'), state);
+  say(place.querySelector('pre'), entry.error ?? 'The error is not known here; the output of the instance has it.');
+  for (const button of place.querySelectorAll('button')) {
+    button.hidden = !mayChange || entry.offset === undefined;
+    button.setAttribute('aria-label', button.textContent.replace('…', `entry ${entry.offset}`));
+  }
+}
+
+/**
+ * @param {HTMLAnchorElement} link
+ * @param {Entry} entry
+ * @param {string} word
+ */
+function point(link, { offset, stream, record }, word) {
+  say(link, offset === undefined ? `Record ${record} names no entry` : `${word} ${offset}${stream ? ` of ${stream}` : ''}`);
+  if (stream) link.href = address('entries', { stream, offset });
+  else link.removeAttribute('href');
+}
+
+/** @param {Entry} entry */
+function stillFails({ attempts }) {
+  return attempts === 0 ? 'waits for its handler' : `has failed ${attempts === 1 ? 'once' : `${number.format(attempts)} times`}`;
+}
+
+/** @param {Entry} entry */
+function wasSetAside({ timestamp, attempts, retrying }) {
+  const tried = attempts > 0 ? ` after ${attempts} ${attempts === 1 ? 'attempt' : 'attempts'}` : '';
+  return `was set aside at ${time(timestamp)}${tried}${retrying ? ', and waits for its retry' : ''}`;
 }

@@ -29,6 +29,7 @@ class GuardsTableTest {
             "POST /api/v1/streams/{name}",
             "POST /api/v1/cluster/primary",
             "POST /api/v1/cluster/nodes",
+            "POST /api/v1/consumers/{name}/errors",
             "POST /api/test/replication_block");
 
     /** These only set the speed of a deletion, or are guards. */

@@ -1,11 +1,7 @@
 package io.replicatedlog.consumers;
 
-import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
-import io.replicatedlog.log.Log;
-import io.replicatedlog.log.TrimmedException;
-import io.replicatedlog.reading.EntrySource;
-import io.replicatedlog.streams.NamedStreams;
+import static io.replicatedlog.consumers.ConsumerName.POSITIONS;
+
 import io.replicatedlog.streams.StreamSummary;
 import io.replicatedlog.time.Clock;
 import java.util.ArrayList;
@@ -13,280 +9,206 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
- * Reads the positions of consumers, and finds the unread, failed and lost entries of each. Needs no running instance of a
- * consumer. A consumer must not vanish with a trim, so the survey remembers the positions, and has a trimmed one appended again.
+ * Reads the positions of consumers, and finds the unread, failing, failed and lost entries of each. Needs no running instance.
+ * Metrics and routes share its searches. A consumer must not vanish with a trim, so the survey remembers the positions, and has a
+ * trimmed one appended again.
  *
- * <p>Knows one log and one epoch. Not thread-safe; may wait for the disk.
+ * <p>Knows one log and one epoch. Thread-safe: its monitor guards the watched consumers. May wait for the disk.
  */
 public final class ConsumerSurvey {
 
-    static final int MAX_CONSUMERS = 500;
+    /** The limit of consumers with metrics, and of one page of a list. */
+    public static final int MAX_CONSUMERS = 1_000;
 
-    /** Only a search through the log finds the entries of a prefix. The next survey continues an unfinished search. */
+    /** The time of one call for its searches. The next call continues an unfinished search. */
     static final long SEARCH_MS = 250;
 
-    /** The limit of names, with those of deleted consumers. */
+    /** The limit of watched names, with those of deleted consumers. */
     private static final int MAX_NAMES = 10 * MAX_CONSUMERS;
 
-    private static final int MAX_COUNTED = 10_000;
-    private static final String POSITIONS = "consumer:";
-    private static final String FAILED = "failed:";
-    private static final int PAGE_ENTRIES = 100;
-    private static final int PAGE_BYTES = 64 * 1024;
+    /** Each consumer gets its oldest unread entry before any gets a count, and a low count before any gets a high one. */
+    private static final List<Integer> COUNTS = List.of(1, UnreadSearch.MAX_COUNTED / 10, UnreadSearch.MAX_COUNTED);
 
-    private final Log log;
-    private final NamedStreams streams;
+    private final ConsumerLog log;
     private final Keeper keeper;
     private final Clock clock;
+    private final HandlerErrors errors;
 
-    /** By the stream of each consumer. Its last entry may be large, so that is read only once. */
-    private Map<String, Search> searches = Map.of();
-
-    /** By the name of a consumer. */
-    private final Map<String, ErasedRecords> erasedRecords = new HashMap<>();
+    /** By the stream of each consumer's positions. */
+    private final Map<String, WatchedConsumer> watched = new HashMap<>();
 
     /** The survey knows the erasures below this offset. */
     private long erasuresEnd;
 
-    /** The number of erased records in {@code failed:NAME}, from one offset on, while the log has one start. */
-    private record ErasedRecords(long from, long logStart, long count) {}
-
     /** Appends a position, unless its stream has an entry from an offset on. Does not wait; the next survey tries again. */
-    interface Keeper {
+    public interface Keeper {
+        Keeper NONE = (stream, message, expected) -> {};
+
         void append(String stream, String message, long expected);
     }
 
     /**
-     * @param owner empty for none
-     * @param unreadSeconds the age of the oldest unread entry; 0 for none, and NaN while it is unknown
-     * @param failed the entries that were set aside, and are neither retried nor dismissed
+     * Some consumers, in the order of their names.
+     *
+     * @param hasMore true if further consumers follow
      */
-    public record Consumer(
-            String name, String owner, long position, double unreadSeconds, long failed, boolean mayHaveLost) {}
+    public record Page(List<ConsumerState> consumers, boolean hasMore) {
+
+        /** Returns whether all consumers are here, and each has a valid position and a known oldest entry. */
+        public boolean isComplete() {
+            return !hasMore
+                    && consumers.stream()
+                            .allMatch(one -> one.unread()
+                                    .filter(ConsumerState.Unread::isKnown)
+                                    .isPresent());
+        }
+    }
 
     /**
-     * @param invalid for each consumer without a valid position, one word for what is wrong
-     * @param isComplete false if there are too many consumers, or one has an invalid position or an unknown age
+     * One consumer, with a page of its failed entries.
+     *
+     * @param end the committed end of the log; newer records are not counted
      */
-    public record Result(List<Consumer> consumers, Map<String, String> invalid, boolean isComplete) {}
+    public record Details(ConsumerState state, List<FailedEntry> failed, long end) {}
 
-    ConsumerSurvey(Log log, NamedStreams streams, Keeper keeper, Clock clock) {
+    public ConsumerSurvey(ConsumerLog log, Keeper keeper, Clock clock) {
         this.log = log;
-        this.streams = streams;
         this.keeper = keeper;
         this.clock = clock;
+        this.errors = new HandlerErrors(log, clock);
     }
 
-    Result run() {
-        boolean isComplete = readPositions();
-        noteErasures();
-        List<Search> order = new ArrayList<>(searches.values());
-        Collections.shuffle(order); // a long search does not always keep the same consumers waiting
-        long untilMs = clock.nowMs() + SEARCH_MS;
-        List<Consumer> consumers = new ArrayList<>();
-        Map<String, String> invalid = new HashMap<>();
-        for (Search search : order) {
-            if (search.isValid()) {
-                consumers.add(search.proceed(untilMs));
-            } else if (!search.position.isDeleted()) {
-                invalid.put(search.name, search.position.invalid());
+    public HandlerErrors errors() {
+        return errors;
+    }
+
+    /** The regular survey. It counts no unread entries. */
+    public synchronized Page run() {
+        List<WatchedConsumer> found = find("", MAX_CONSUMERS + 1, any -> true);
+        boolean hasMore = found.size() > MAX_CONSUMERS;
+        List<WatchedConsumer> all = new ArrayList<>(found.subList(0, Math.min(found.size(), MAX_CONSUMERS)));
+        watched.values().removeIf(one -> isTrimmed(one) && !keep(one, all));
+        long end = log.end();
+        for (WatchedConsumer one : all) {
+            if (one.position().failing().isEmpty()) {
+                errors.forgetIfOld(one.name);
+            }
+            if (one.position().isUsable() && !isTrimmed(one)) {
+                one.correctedPosition(end).ifPresent(position -> append(one, position));
             }
         }
-        return new Result(
-                consumers,
-                invalid,
-                isComplete
-                        && invalid.isEmpty()
-                        && consumers.stream().noneMatch(one -> Double.isNaN(one.unreadSeconds())));
+        return new Page(states(all, end, COUNTS.subList(0, 1)), hasMore);
+    }
+
+    private boolean isTrimmed(WatchedConsumer one) {
+        return one.position().offset() < log.start();
+    }
+
+    /** @return false if the consumer is to be forgotten */
+    private boolean keep(WatchedConsumer trimmed, List<WatchedConsumer> all) {
+        if (log.newest(trimmed.name.positions()).isPresent()) {
+            return true; // its instance has stored another position
+        }
+        if (trimmed.position().isUsable()) {
+            append(trimmed, trimmed.keptPosition());
+            if (!all.contains(trimmed)) {
+                all.add(trimmed);
+            }
+        }
+        return trimmed.position().isUsable();
+    }
+
+    private void append(WatchedConsumer one, String position) {
+        keeper.append(one.name.positions(), position, one.position().offset() + 1);
+    }
+
+    /** @param after the list begins behind this name; empty for the first page */
+    public synchronized Page list(String after, int most, Predicate<ConsumerName> isShown) {
+        List<WatchedConsumer> found = find(after.isEmpty() ? "" : POSITIONS + after, most + 1, isShown);
+        return new Page(states(found.subList(0, Math.min(found.size(), most)), log.end(), COUNTS), found.size() > most);
     }
 
     /**
-     * The names of the consumers that have an unread or a failed entry below an offset, or may have one. Call it after {@link #run}.
+     * @param from the offset of the first failed record to list
+     * @return empty if the consumer has no position, or is deleted
      */
-    List<String> withEntriesBefore(long offset) {
-        return searches.values().stream()
-                .filter(search -> search.isValid() && search.hasEntryBefore(offset))
-                .map(search -> search.name)
+    public synchronized Optional<Details> show(ConsumerName name, long from, int mostFailed) {
+        noteErasures();
+        return log.streams().list(name.positions(), "", 1).stream()
+                .filter(stream -> stream.name().equals(name.positions()))
+                .map(this::watch)
+                .filter(one -> !one.position().isDeleted())
+                .findAny()
+                .map(one -> {
+                    long end = log.end();
+                    return new Details(
+                            states(List.of(one), end, COUNTS).get(0),
+                            one.position().isUsable() ? one.failedEntries(from, end, mostFailed) : List.of(),
+                            end);
+                });
+    }
+
+    /** The consumers that have an unread or a failed entry below an offset, or may have one. Call it after {@link #run}. */
+    synchronized List<String> withEntriesBefore(long offset) {
+        return watched.values().stream()
+                .filter(one -> one.position().isUsable() && one.hasEntryBefore(offset))
+                .map(one -> one.name.text())
                 .sorted()
                 .toList();
     }
 
-    /** An erasure may take a consumer's unread entry, or its failed ones. */
+    /** The first consumers behind a stream that are not deleted, each with its newest position. */
+    private List<WatchedConsumer> find(String after, int most, Predicate<ConsumerName> isWanted) {
+        noteErasures();
+        List<WatchedConsumer> found = new ArrayList<>();
+        List<StreamSummary> names = log.streams().list(POSITIONS, after, MAX_CONSUMERS);
+        while (!names.isEmpty() && found.size() < most) {
+            for (int i = 0; i < names.size() && found.size() < most; i++) {
+                if (isWanted.test(ConsumerName.ofPositions(names.get(i).name()))) {
+                    Optional.of(watch(names.get(i)))
+                            .filter(one -> !one.position().isDeleted())
+                            .ifPresent(found::add);
+                }
+            }
+            names = names.size() < MAX_CONSUMERS
+                    ? List.of()
+                    : log.streams().list(POSITIONS, names.get(MAX_CONSUMERS - 1).name(), MAX_CONSUMERS);
+        }
+        return found;
+    }
+
+    private WatchedConsumer watch(StreamSummary stream) {
+        WatchedConsumer one = watched.get(stream.name());
+        if (one == null) {
+            one = new WatchedConsumer(log, ConsumerName.ofPositions(stream.name()), stream.last(), clock);
+            if (watched.size() < MAX_NAMES) {
+                watched.put(stream.name(), one);
+            }
+        }
+        one.refresh(stream.last());
+        return one;
+    }
+
     private void noteErasures() {
-        long end = streams.named(Erasure.STREAM).end();
-        if (end > erasuresEnd && log.erasures(erasuresEnd, end).length > 0) {
-            searches.values().forEach(search -> search.unreadMs = -1);
-            erasedRecords.clear();
+        long end = log.end();
+        if (end > erasuresEnd && log.shown().log().erasures(erasuresEnd, end).length > 0) {
+            watched.values().forEach(WatchedConsumer::noteErasure);
+            errors.forgetErased();
         }
         erasuresEnd = end;
-        erasedRecords.keySet().removeIf(name -> !searches.containsKey(POSITIONS + name));
     }
 
-    /** @return false if there are too many */
-    private boolean readPositions() {
-        List<StreamSummary> names = streams.list(POSITIONS, "", MAX_NAMES);
-        Map<String, Search> current = new HashMap<>();
-        int count = 0;
-        for (int i = 0; i < names.size() && count <= MAX_CONSUMERS; i++) {
-            Search search = search(names.get(i));
-            count += search.position.isDeleted() ? 0 : 1;
-            if (count <= MAX_CONSUMERS) {
-                current.put(names.get(i).name(), search);
-            }
+    private List<ConsumerState> states(List<WatchedConsumer> consumers, long end, List<Integer> counts) {
+        List<WatchedConsumer> order = new ArrayList<>(consumers);
+        Collections.shuffle(order); // a long search does not always keep the same consumers waiting
+        long untilMs = clock.nowMs() + SEARCH_MS;
+        for (int enough : counts) {
+            order.forEach(one -> one.search(end, enough, () -> clock.nowMs() < untilMs));
         }
-        boolean isComplete = count <= MAX_CONSUMERS && names.size() < MAX_NAMES;
-        searches.forEach((stream, search) -> {
-            if (isComplete
-                    && search.isValid()
-                    && search.position.offset() < log.start()
-                    && !current.containsKey(stream)) {
-                current.put(stream, search);
-                keeper.append(stream, search.position.copy("next", search.handledEnd), search.position.offset() + 1);
-            }
-        });
-        searches = current;
-        return isComplete;
-    }
-
-    private Search search(StreamSummary stream) {
-        Search known = searches.get(stream.name());
-        if (known != null && known.position.offset() == stream.last() && !known.isValid()) {
-            return known;
-        }
-        EntrySource.Page newest = streams.named(stream.name()).newest();
-        if (newest.entries().isEmpty()) {
-            return known != null && !newest.lacksErased()
-                    ? known // trimmed meanwhile
-                    : new Search(stream.name(), ConsumerPosition.invalid(stream.last(), "erased"));
-        }
-        Entry entry = newest.entries().get(0);
-        return known != null && known.position.offset() == entry.offset()
-                ? known
-                : new Search(stream.name(), ConsumerPosition.of(entry));
-    }
-
-    /** The search for the first entry behind one position. */
-    private final class Search {
-        private final String name;
-        private final ConsumerPosition position;
-        private final String selected;
-        private long next;
-
-        /** The consumer has no unhandled entry below this offset, not even a trimmed one. */
-        private long handledEnd;
-
-        /** The time of the entry; -1 until it is found. */
-        private long unreadMs = -1;
-
-        private boolean hasMetTrim;
-
-        Search(String stream, ConsumerPosition position) {
-            this.name = stream.substring(POSITIONS.length());
-            this.position = position;
-            this.selected = position.streams();
-            this.next = position.number("next");
-            this.handledEnd = next;
-        }
-
-        boolean isValid() {
-            return position.invalid().isEmpty() && !position.isDeleted();
-        }
-
-        boolean hasEntryBefore(long offset) {
-            return next < offset
-                    || failed() > 0 && streams.hasEntries(FAILED + name, position.number("retried"), offset);
-        }
-
-        Consumer proceed(long untilMs) {
-            EntrySource source = selected.endsWith("*")
-                    ? streams.withPrefix(selected.substring(0, selected.length() - 1))
-                    : streams.named(selected);
-            long end = source.end();
-            for (boolean isCheap = source.isOneStream();
-                    unreadMs < 0 && next < end && (isCheap || clock.nowMs() < untilMs);
-                    isCheap = false) {
-                examinePage(source);
-            }
-            long ageMs = unreadMs < 0 ? 0 : Math.max(0, clock.wallClockMs() - unreadMs);
-            return new Consumer(
-                    name,
-                    position.owner(),
-                    position.number("next"),
-                    unreadMs < 0 && next < end ? Double.NaN : ageMs / 1000.0,
-                    failed(),
-                    hasMetTrim || unreadMs >= 0 && handledEnd < log.start() || position.number("lostBelow") > 0);
-        }
-
-        /** The number in the position outlasts a trim of the records. So it is corrected when records are erased. */
-        private long failed() {
-            long from = position.number("retried");
-            long stored = position.number("failed");
-            int records = streams.countEntries(FAILED + name, from, MAX_COUNTED);
-            long left = records == 0 ? 0 : records - erasedRecords(from);
-            if (left >= stored || left == records || records == MAX_COUNTED || mayLackRecords(from)) {
-                return Math.max(stored, left);
-            }
-            keeper.append(POSITIONS + name, position.copy("failed", left), position.offset() + 1);
-            return left;
-        }
-
-        private boolean mayLackRecords(long from) {
-            try {
-                streams.named(FAILED + name).withErased().page(from, 1, 1);
-                return false;
-            } catch (TrimmedException e) {
-                return true;
-            }
-        }
-
-        private long erasedRecords(long from) {
-            ErasedRecords known = erasedRecords.get(name);
-            if (known == null || known.from() != from || known.logStart() != log.start() && known.count() > 0) {
-                known = new ErasedRecords(from, log.start(), countErased(Math.max(from, log.start())));
-                erasedRecords.put(name, known);
-            }
-            return known.count();
-        }
-
-        private long countErased(long from) {
-            EntrySource records = streams.named(FAILED + name);
-            long erased = 0;
-            long next = from;
-            for (int left = records.lacksErased(from) ? MAX_COUNTED : 0; left > 0; ) {
-                EntrySource.Page page = records.withErased().page(next, Math.min(left, PAGE_ENTRIES), PAGE_BYTES);
-                erased += page.entries().stream()
-                        .filter(entry -> entry.kind() == Entry.Kind.ERASED)
-                        .count();
-                left = page.entries().isEmpty() ? 0 : left - page.entries().size();
-                next = page.next();
-            }
-            return erased;
-        }
-
-        private void examinePage(EntrySource source) {
-            try {
-                hasMetTrim |= next == 0 && log.start() > 0; // from 0, a stream that is forgotten reports no trim
-                EntrySource.Page page = source.page(next, PAGE_ENTRIES, PAGE_BYTES);
-                next = page.next();
-                for (Entry entry : page.entries()) {
-                    if (!skips(entry.stream(), POSITIONS) && !skips(entry.stream(), FAILED)) {
-                        unreadMs = entry.timestamp();
-                        next = entry.offset();
-                        break;
-                    }
-                }
-                handledEnd = hasMetTrim ? handledEnd : next;
-            } catch (TrimmedException e) {
-                hasMetTrim = true;
-                next = e.start();
-            }
-        }
-
-        /** As in the client: a consumer reads such streams only if it asks for them, and never its own. */
-        private boolean skips(String stream, String kind) {
-            return stream.startsWith(kind) && (!selected.startsWith(kind) || stream.equals(kind + name));
-        }
+        return consumers.stream().map(one -> one.state(end, errors)).toList();
     }
 }

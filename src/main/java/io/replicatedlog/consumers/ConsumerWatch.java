@@ -3,7 +3,7 @@ package io.replicatedlog.consumers;
 import static jakarta.interceptor.Interceptor.Priority.APPLICATION;
 import static java.util.logging.Level.FINE;
 
-import io.replicatedlog.consumers.ConsumerSurvey.Result;
+import io.replicatedlog.consumers.ConsumerSurvey.Page;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.primary.Append;
@@ -20,7 +20,6 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.UUID;
@@ -36,10 +35,10 @@ public class ConsumerWatch {
 
     static final long PERIOD_MS = 5_000;
 
-    private final List<Consumer<Result>> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Page>> listeners = new CopyOnWriteArrayList<>();
 
-    /** The survey, and the epoch in which this node has begun it. */
-    private ConsumerSurvey survey;
+    /** The survey, and the epoch in which this node has begun it. The monitor guards both. */
+    private Optional<ConsumerSurvey> survey = Optional.empty();
 
     private Optional<Epoch> surveyed = Optional.empty();
 
@@ -63,35 +62,41 @@ public class ConsumerWatch {
     }
 
     /** The listener gets each result; an empty one unless this node is the established primary. */
-    public void onSurvey(Consumer<Result> listener) {
+    public void onSurvey(Consumer<Page> listener) {
         listeners.add(listener);
     }
 
     private void survey() {
-        Result result = result();
+        Page result = result();
         listeners.forEach(listener -> listener.accept(result));
     }
 
-    private Result result() {
+    private Page result() {
         try {
-            Optional<Epoch> epoch = primaryLog.currentEpoch();
-            if (epoch.isEmpty() || !primaryLog.isEstablished()) {
-                return new Result(List.of(), Map.of(), true);
-            }
-            if (!epoch.equals(surveyed)) {
-                surveyed = epoch;
-                UUID logId = epoch.get().logId();
-                survey = new ConsumerSurvey(
-                        shown.log(),
-                        streams,
-                        (stream, message, expected) -> keep(stream, message, expected, logId),
-                        Clock.SYSTEM);
-            }
-            return survey.run();
+            Optional<ConsumerSurvey> present = present();
+            return present.isPresent() ? present.get().run() : new Page(List.of(), false);
         } catch (RuntimeException e) { // the index is being built, or the storage has failed; both are logged
             LOG.log(FINE, "Cannot read the positions of consumers", e);
-            return new Result(List.of(), Map.of(), false);
+            return new Page(List.of(), true);
         }
+    }
+
+    /** The survey of the present epoch; empty unless this node is the established primary. */
+    public synchronized Optional<ConsumerSurvey> present() {
+        Optional<Epoch> epoch = primaryLog.currentEpoch().filter(any -> primaryLog.isEstablished());
+        if (!epoch.equals(surveyed)) {
+            surveyed = epoch;
+            survey = epoch.map(Epoch::logId)
+                    .map(logId -> new ConsumerSurvey(
+                            log(),
+                            (stream, message, expected) -> keep(stream, message, expected, logId),
+                            Clock.SYSTEM));
+        }
+        return survey;
+    }
+
+    public ConsumerLog log() {
+        return new ConsumerLog(shown, streams);
     }
 
     private void keep(String stream, String position, long expected, UUID logId) {

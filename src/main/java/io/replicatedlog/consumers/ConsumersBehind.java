@@ -1,7 +1,5 @@
 package io.replicatedlog.consumers;
 
-import io.replicatedlog.log.Log;
-import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.time.Clock;
 import java.util.List;
 
@@ -13,8 +11,8 @@ import java.util.List;
 public record ConsumersBehind(List<String> names, boolean isComplete) {
 
     /** Changes nothing. May wait for the disk. */
-    public static ConsumersBehind of(long offset, Log log, NamedStreams streams, Clock clock) {
-        ConsumerSurvey survey = new ConsumerSurvey(log, streams, (stream, message, expected) -> {}, clock);
+    public static ConsumersBehind of(long offset, ConsumerLog log, Clock clock) {
+        ConsumerSurvey survey = new ConsumerSurvey(log, ConsumerSurvey.Keeper.NONE, clock);
         boolean isComplete = survey.run().isComplete();
         return new ConsumersBehind(survey.withEntriesBefore(offset), isComplete);
     }

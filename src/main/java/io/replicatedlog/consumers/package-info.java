@@ -1,6 +1,8 @@
 /**
- * The server's knowledge of consumers. The primary reads their positions, and appends a trimmed position again.
+ * The server's knowledge of consumers. The primary reads their positions, says what each one is stuck on, and carries out the
+ * changes of operators. The instances run in the clients.
  *
- * <p>Start with {@link io.replicatedlog.consumers.ConsumerWatch}. Page: {@code docs/positions.md}.
+ * <p>Start with {@link io.replicatedlog.consumers.ConsumerSurvey} and {@link io.replicatedlog.consumers.PositionChanges}. Page:
+ * {@code docs/positions.md}.
  */
 package io.replicatedlog.consumers;

@@ -113,11 +113,23 @@ public record Append(
 
     private static Append ofOperator(
             List<String> messages, String stream, Entry.Kind kind, String writer, UUID logId, int members) {
+        AppendStreams streams = new AppendStreams(Collections.nCopies(messages.size(), stream), Map.of());
+        return ofOperator(messages, streams, kind, writer, logId, members);
+    }
+
+    /** The messages of an operator's command in the log with this id. A majority must hold them. */
+    public static Append ofOperator(
+            List<String> messages, AppendStreams streams, String writer, UUID logId, int members) {
+        return ofOperator(messages, streams, Entry.Kind.MESSAGE, writer, logId, members);
+    }
+
+    private static Append ofOperator(
+            List<String> messages, AppendStreams streams, Entry.Kind kind, String writer, UUID logId, int members) {
         return new Append(
                 "",
                 OptionalLong.empty(),
                 messages.stream().map(message -> message.getBytes(UTF_8)).toList(),
-                new AppendStreams(Collections.nCopies(messages.size(), stream), Map.of()),
+                streams,
                 WriteQuorum.majority(members),
                 Set.of(),
                 Optional.of(logId),

@@ -34,6 +34,11 @@ public final class InDoubtException extends ReplicatedLogException {
                 + " to take over, and cannot tell whether that has happened; repeat the request");
     }
 
+    public static InDoubtException ofConsumer(String name) {
+        return new InDoubtException("A majority has not stored the change of consumer " + name
+                + " in time; it may still take effect, so look at the consumer before you repeat it");
+    }
+
     public static InDoubtException ofErasure(long offset) {
         return new InDoubtException("A majority has not stored the erasure at offset " + offset
                 + " in time; it may still take effect, and can be repeated");

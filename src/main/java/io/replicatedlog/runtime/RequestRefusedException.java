@@ -34,7 +34,11 @@ public final class RequestRefusedException extends ReplicatedLogException {
         /** The members or the entry do not allow an erasure. */
         CANNOT_ERASE,
         /** The selection of an erasure has no message. */
-        NOTHING_TO_ERASE
+        NOTHING_TO_ERASE,
+        /** The consumer has no position, or is deleted. */
+        NO_SUCH_CONSUMER,
+        /** The consumer's position or its owner does not allow the change. */
+        CANNOT_CHANGE_CONSUMER
     }
 
     private final Reason reason;

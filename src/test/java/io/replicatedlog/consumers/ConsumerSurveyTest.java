@@ -2,17 +2,12 @@ package io.replicatedlog.consumers;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.consumers.ConsumerSurvey.Consumer;
-import io.replicatedlog.consumers.ConsumerSurvey.Result;
-import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
+import io.replicatedlog.consumers.ConsumerSurvey.Page;
 import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.reading.SampleReads;
 import io.replicatedlog.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,14 +15,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The entry at offset N has the time N s, and the survey runs at 1,000 s. */
 class ConsumerSurveyTest {
 
-    private final InMemoryLog log = new InMemoryLog(1_000_000);
-    private final SampleReads node = new SampleReads(log);
+    private static final long NOW_MS = 1_000_000;
+    private static final ConsumerName BILLING = new ConsumerName("billing");
+
+    private final SampleConsumerLog sample = new SampleConsumerLog();
+    private final InMemoryLog log = sample.stored;
 
     /** The time that passes with each look at the clock. */
     private long tickMs;
 
     private final ConsumerSurvey survey =
-            new ConsumerSurvey(log, node.streams, (stream, message, expected) -> append(stream, message), new Clock() {
+            new ConsumerSurvey(sample.log, (stream, message, expected) -> append(stream, message), new Clock() {
                 private long nowMs;
 
                 @Override
@@ -38,7 +36,7 @@ class ConsumerSurveyTest {
 
                 @Override
                 public long wallClockMs() {
-                    return 1_000_000;
+                    return NOW_MS;
                 }
             });
 
@@ -48,8 +46,8 @@ class ConsumerSurveyTest {
         List.of("order-1", "failed:other", "stock", "order-1").forEach(stream -> append(stream, "message"));
         position("billing", streams, 1);
 
-        assertThat(survey.run())
-                .isEqualTo(new Result(List.of(new Consumer("billing", "a/1_", 1, seconds, 0, false)), Map.of(), true));
+        assertThat(ages()).containsExactly(seconds);
+        assertThat(survey.run().isComplete()).isTrue();
     }
 
     @Test
@@ -74,8 +72,9 @@ class ConsumerSurveyTest {
     void shouldSayThatAPositionIsInvalid(String message, String reason) {
         append("consumer:billing", message);
 
-        assertThat(List.of(survey.run(), survey.run()))
-                .containsOnly(new Result(List.of(), Map.of("billing", reason), false));
+        assertThat(List.of(only(), only()))
+                .allMatch(one -> one.position().fault().orElseThrow().word().equals(reason));
+        assertThat(survey.run().isComplete()).isFalse();
 
         position("billing", "orders", 0);
         assertThat(survey.run().isComplete()).isTrue();
@@ -84,16 +83,16 @@ class ConsumerSurveyTest {
     @Test
     void shouldContinueASearchThatTakesTooLong() {
         position("billing", "*", 0);
-        for (int i = 0; i < 150; i++) {
-            append("failed:other", "message");
+        for (int i = 0; i < 1_500; i++) {
+            append("failed:other-" + i, "message");
         }
-        append("order-1", "unread");
+        sample.append("order-1", "unread", 151_000);
         tickMs = ConsumerSurvey.SEARCH_MS - 1;
 
-        Result unfinished = survey.run();
+        Page unfinished = survey.run();
 
         assertThat(unfinished.isComplete()).isFalse();
-        assertThat(unfinished.consumers().get(0).unreadSeconds()).isNaN();
+        assertThat(unfinished.consumers().get(0).unreadSeconds(NOW_MS)).isNaN();
         assertThat(ages()).containsExactly(1_000.0 - 151);
     }
 
@@ -105,7 +104,7 @@ class ConsumerSurveyTest {
         assertThat(survey.run().isComplete()).isTrue();
         position("one-more", "orders", 0);
 
-        Result result = survey.run();
+        Page result = survey.run();
 
         assertThat(result.consumers()).hasSize(ConsumerSurvey.MAX_CONSUMERS);
         assertThat(result.isComplete()).isFalse();
@@ -122,7 +121,9 @@ class ConsumerSurveyTest {
 
         append("consumer:billing", "{\"streams\":\"orders\",\"next\":4,\"failed\":2,\"lostBelow\":1}");
         log.trim(4);
-        assertThat(only()).isEqualTo(new Consumer("billing", "", 4, 0, 2, true));
+        assertThat(only())
+                .extracting(ConsumerState::failed, ConsumerState::mayHaveLost)
+                .containsExactly(2L, true);
     }
 
     @ParameterizedTest
@@ -136,7 +137,8 @@ class ConsumerSurveyTest {
         log.trim(log.end());
 
         assertThat(List.of(only(), only(), only())).allMatch(consumer -> consumer.mayHaveLost() == isLoss);
-        assertThat(node.streams
+        assertThat(sample.log
+                        .streams()
                         .named("consumer:billing")
                         .page(log.start(), 10, 10_000)
                         .entries())
@@ -148,11 +150,11 @@ class ConsumerSurveyTest {
         position("billing", "orders", 0);
         survey.run();
         append("consumer:billing", "{\"deleted\":true}");
-        assertThat(survey.run()).isEqualTo(new Result(List.of(), Map.of(), true));
+        assertThat(survey.run()).isEqualTo(new Page(List.of(), false));
 
         log.trim(log.end());
 
-        assertThat(survey.run()).isEqualTo(new Result(List.of(), Map.of(), true));
+        assertThat(survey.run()).isEqualTo(new Page(List.of(), false));
         assertThat(log.end()).isEqualTo(2);
     }
 
@@ -162,7 +164,7 @@ class ConsumerSurveyTest {
         append("order-1", "unread");
         assertThat(ages()).containsExactly(999.0);
 
-        erase(1);
+        sample.erase(1);
 
         assertThat(ages()).containsExactly(0.0);
     }
@@ -173,7 +175,7 @@ class ConsumerSurveyTest {
         append("consumer:billing", "{\"streams\":\"orders\",\"next\":2,\"failed\":2}");
         assertThat(only().failed()).isEqualTo(2);
 
-        erase(0);
+        sample.erase(0);
         assertThat(List.of(only(), only())).allMatch(consumer -> consumer.failed() == 1);
 
         log.trim(2);
@@ -181,42 +183,99 @@ class ConsumerSurveyTest {
         assertThat(log.end()).as("one corrected position").isEqualTo(5);
     }
 
-    private void erase(long offset) {
-        String message = Erasure.ofEntry(offset).message("");
-        log.append(SampleRecords.records(List.of(new Entry(
-                log.end(),
-                0,
-                0,
-                0,
-                "",
-                Erasure.STREAM,
-                RecordFormat.UNKNOWN_PREVIOUS,
-                message,
-                Entry.Kind.ERASURE,
-                ""))));
-        node.committed.raise(log.end());
+    /** Few streams are counted by the index, and many by a search through the log. */
+    @ParameterizedTest
+    @CsvSource({"order-0, 1, 300", "order-*, 3, 300", "order-*, 150, 300", "order-*, 3, 12000", "order-*, 150, 12000"})
+    void shouldCountUnreadEntriesUpToALimit(String streams, int names, int entries) {
+        long erased = sample.append("order-0", "erased");
+        long aside = sample.append("order-0", "set aside");
+        IntStream.range(0, entries)
+                .forEach(i -> List.of("order-" + i % names, "other").forEach(stream -> append(stream, "m")));
+        append("consumer:billing", "{\"streams\":\"" + streams + "\",\"next\":0,\"aside\":[" + aside + "]}");
+        sample.erase(erased);
+
+        ConsumerState.Unread unread = shown().unread().orElseThrow();
+
+        assertThat(unread.oldest().orElseThrow().offset()).isEqualTo(2);
+        assertThat(unread.isComplete()).isEqualTo(entries < UnreadSearch.MAX_COUNTED);
+        assertThat(unread.count()).isBetween((long) Math.min(entries, UnreadSearch.MAX_COUNTED), (long) entries);
     }
 
-    private Consumer only() {
-        List<Consumer> consumers = survey.run().consumers();
+    @Test
+    void shouldListPagesOfTheConsumersThatATokenMayRead() {
+        List.of("a", "b", "c", "d", "e").forEach(name -> position(name, "orders", 0));
+        append("consumer:c", "{\"deleted\":true}");
+
+        Page first = survey.list("", 2, name -> !"a".equals(name.text()));
+        Page second = survey.list("d", 2, name -> true);
+
+        assertThat(first.consumers()).map(one -> one.name().text()).containsExactly("b", "d");
+        assertThat(second.consumers()).map(one -> one.name().text()).containsExactly("e");
+        assertThat(List.of(first, second)).map(Page::hasMore).containsExactly(true, false);
+    }
+
+    @Test
+    void shouldShowTheErrorOfAFailingEntryUntilThatIsErased() {
+        long entry = sample.append("order-1", "Main Street");
+        append("consumer:billing", "{\"streams\":\"order-*\",\"next\":0,\"failing\":[{\"offset\":0,\"attempts\":3}]}");
+        survey.errors().report(BILLING, Map.of(entry, "no such address:\nMain Street"));
+
+        assertThat(shown().problems(0))
+                .containsExactly("entry 0 of order-1 has failed 3 times: no such address: Main Street");
+        assertThat(shown().shownTo("consumer:billing"::equals))
+                .satisfies(hidden -> assertThat(hidden.problems(0)).containsExactly("entry 0 has failed 3 times"))
+                .satisfies(hidden -> assertThat(hidden.unread()).isEmpty());
+
+        sample.erase(entry);
+        assertThat(shown().problems(0)).isEmpty();
+        assertThat(survey.errors().of(BILLING, entry)).isEmpty();
+        survey.errors().report(BILLING, Map.of(entry, "a late report: Main Street"));
+        assertThat(survey.errors().of(BILLING, entry)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "''                          | 600000 | no instance has run for 9 min",
+                ",'owner':'o','leaseMs':9000 | 600000 | its instance has been silent for 9 min",
+                ",'owner':'o','aware':'o'    | 60500  | has been at entry 0 for 2 min: its handler hangs",
+                ",'owner':'o','aware':'p'    | 60500  | has been at entry 0 for 2 min: its handler hangs, or fails there"
+            },
+            quoteCharacter = '`')
+    void shouldSayWhyAnEntryStaysUnread(String members, long nowMs, String problem) {
+        append("order-1", "unread");
+        append(
+                "consumer:billing",
+                ("{'streams':'order-*','next':0" + members.replace("''", "") + "}").replace('\'', '"'));
+        assertThat(shown().problems(1_000)).isEmpty();
+
+        tickMs = 60_000;
+
+        assertThat(shown().problems(nowMs)).containsExactly(problem);
+    }
+
+    private ConsumerState shown() {
+        return survey.show(BILLING, 0, 0).orElseThrow().state();
+    }
+
+    private ConsumerState only() {
+        List<ConsumerState> consumers = survey.run().consumers();
         assertThat(consumers).hasSize(1);
         return consumers.get(0);
     }
 
     private List<Double> ages() {
-        return survey.run().consumers().stream().map(Consumer::unreadSeconds).toList();
+        return survey.run().consumers().stream()
+                .map(one -> one.unreadSeconds(NOW_MS))
+                .toList();
     }
 
     private void position(String name, String streams, long next) {
-        append(
-                "consumer:" + name,
-                "{\"streams\":\"" + streams + "\",\"next\":" + next + ",\"owner\":\"a/1\\n/0123456789ab\"}");
+        append("consumer:" + name, "{\"streams\":\"" + streams + "\",\"next\":" + next + "}");
     }
 
     private void append(String stream, String message) {
-        long offset = log.end();
-        log.append(SampleRecords.records(
-                List.of(new Entry(offset, 0, offset * 1_000, 0, "", stream, RecordFormat.UNKNOWN_PREVIOUS, message))));
-        node.committed.raise(log.end());
+        sample.append(stream, message);
     }
 }

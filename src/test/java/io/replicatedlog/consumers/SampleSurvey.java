@@ -1,8 +1,6 @@
 package io.replicatedlog.consumers;
 
-import io.replicatedlog.log.Log;
 import io.replicatedlog.log.StorageException;
-import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.time.Clock;
 
 /** The survey of consumers, as a task for tests in other packages. */
@@ -12,8 +10,8 @@ public final class SampleSurvey implements Runnable {
 
     private final ConsumerSurvey survey;
 
-    public SampleSurvey(Log log, NamedStreams streams, Clock clock) {
-        survey = new ConsumerSurvey(log, streams, (stream, message, expected) -> {}, clock);
+    public SampleSurvey(ConsumerLog log, Clock clock) {
+        survey = new ConsumerSurvey(log, ConsumerSurvey.Keeper.NONE, clock);
     }
 
     @Override

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.opentelemetry.api.trace.SpanContext;
+import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.SampleSurvey;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.ReplicatedLogException;
@@ -89,7 +90,9 @@ final class MeteredCluster implements AutoCloseable {
         primary.machine.every(
                 SampleSurvey.PERIOD_MS,
                 new SampleSurvey(
-                        primary.process().storage().log(), primary.process().streams(), primary.machine));
+                        new ConsumerLog(
+                                primary.process().shown(), primary.process().streams()),
+                        primary.machine));
         PRODUCT.addHandler(handler);
     }
 

@@ -68,11 +68,21 @@ class PrimaryClient {
 
     /** As {@link #send}, for a GET. It changes nothing, so a primary that is slow counts as unknown. */
     CompletionStage<Response> get(Request request, String path, Supplier<Response> here) {
+        return get(request, path, config.requestTimeoutMs(), () -> CompletableFuture.completedFuture(here.get()));
+    }
+
+    /** As {@link #get}, for an answer that needs a majority and a search. */
+    CompletionStage<Response> search(Request request, String path, Supplier<CompletionStage<Response>> here) {
+        return get(request, path, config.requestTimeoutMs() + MARGIN_MS, here);
+    }
+
+    private CompletionStage<Response> get(
+            Request request, String path, long timeoutMs, Supplier<CompletionStage<Response>> here) {
         return route(
                 request,
-                () -> CompletableFuture.completedFuture(here.get()),
+                here,
                 primary -> forwarder
-                        .send(primary.url(), "GET", path, request.headers(), new byte[0], config.requestTimeoutMs())
+                        .send(primary.url(), "GET", path, request.headers(), new byte[0], timeoutMs)
                         .handle((answer, failure) -> failure == null
                                 ? Forwarder.response("The primary " + primary, IF_UNANSWERED, answer, null)
                                 : Problem.response(

@@ -1,7 +1,7 @@
 package io.replicatedlog.api.admin;
 
+import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.ConsumersBehind;
-import io.replicatedlog.log.Log;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.streams.NamedStreams;
@@ -25,7 +25,8 @@ record TrimEffects(List<String> protect, List<String> consumers, boolean isCompl
     private static final int STREAMS_AT_ONCE = 1_000;
 
     /** May wait for the disk. Never fails, because a trim must be possible with a damaged index. */
-    static TrimEffects of(long before, List<String> rules, Log log, NamedStreams streams, Clock clock) {
+    static TrimEffects of(long before, List<String> rules, ConsumerLog log, Clock clock) {
+        NamedStreams streams = log.streams();
         List<String> protect = new ArrayList<>();
         try {
             long untilMs = clock.nowMs() + SEARCH_MS;
@@ -44,7 +45,7 @@ record TrimEffects(List<String> protect, List<String> consumers, boolean isCompl
                     isComplete = false;
                 }
             }
-            ConsumersBehind behind = ConsumersBehind.of(before, log, streams, clock);
+            ConsumersBehind behind = ConsumersBehind.of(before, log, clock);
             return new TrimEffects(protect, behind.names(), isComplete && behind.isComplete());
         } catch (ReplicatedLogException e) {
             return new TrimEffects(protect, List.of(), false);

@@ -5,6 +5,7 @@ import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.consumers.ConsumerWatch;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
@@ -56,6 +57,9 @@ public class TrimResource {
 
     @Inject
     private ClientAccess access;
+
+    @Inject
+    private ConsumerWatch consumers;
 
     @Inject
     private Confirmations confirmations;
@@ -117,11 +121,7 @@ public class TrimResource {
         TrimEffects effects = trim.entries() == 0
                 ? TrimEffects.NONE
                 : TrimEffects.of(
-                        wanted.before,
-                        config.storage().erase().rules().protect(),
-                        node.storage().log(),
-                        node.streams(),
-                        Clock.SYSTEM);
+                        wanted.before, config.storage().erase().rules().protect(), consumers.log(), Clock.SYSTEM);
         CompletionStage<TrimRequests.Done> done = wanted.isDryRun
                 ? CompletableFuture.completedStage(new TrimRequests.Done(trim.from(), OptionalLong.empty()))
                 : node.trims()

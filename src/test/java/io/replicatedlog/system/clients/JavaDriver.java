@@ -133,7 +133,10 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
         List<String> seen = new ArrayList<>();
         CompletableFuture<LogConsumer> consumer = new CompletableFuture<>();
         int attempts = Integer.parseInt(options.getOrDefault("attempts", Integer.toString(Integer.MAX_VALUE)));
-        consumer.complete(log.consume("c", stream, new ConsumerOptions().attempts(attempts), entry -> {
+        ConsumerOptions limits = new ConsumerOptions()
+                .attempts(attempts)
+                .pauseAfter(Integer.parseInt(options.getOrDefault("pause_after", Integer.toString(Integer.MAX_VALUE))));
+        consumer.complete(log.consume("c", stream, options.containsKey("start") ? limits.fromEnd() : limits, entry -> {
             String generation =
                     entry.generation() < 0 ? "@retry" : entry.generation() > 0 ? "@" + entry.generation() : "";
             seen.add(entry.message() + generation + (entry.attempt() > 1 ? "/" + entry.attempt() : ""));
@@ -143,7 +146,8 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
             if ("bad".equals(entry.message())) {
                 throw new IllegalArgumentException("no such product");
             }
-            if ("away".equals(entry.message()) && seen.size() < 3) {
+            if ("away".equals(entry.message()) && seen.size() < 3
+                    || "slow".equals(entry.message()) && seen.size() < 5) {
                 throw new HandlerUnavailableException("no database");
             }
         }));

@@ -2,6 +2,7 @@ package io.replicatedlog.system.clients;
 
 import static io.replicatedlog.system.clients.JavaDriver.join;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.client.AtomicAppend;
@@ -10,10 +11,13 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,6 +29,7 @@ final class ScenarioRun {
     private final LibertyCluster cluster;
     private final UnaryOperator<String> driver;
     private String formerLogId;
+    private CompletableFuture<Void> beside = CompletableFuture.completedFuture(null);
 
     /** @param driver makes the call of a line with a client, and returns the result */
     ScenarioRun(LibertyCluster cluster, UnaryOperator<String> driver) {
@@ -46,21 +51,82 @@ final class ScenarioRun {
                 FaultyProxy proxy = new FaultyProxy(
                         cluster.secondary(1).url(), () -> join(log.stream("a").append("other")))) {
             for (String step : steps) {
-                List<String> words = expanded(step);
-                switch (words.get(0)) {
-                    case "given" ->
-                        join(log.appendAll(new AtomicAppend().addAll(words.get(1), words.subList(2, words.size()))));
-                    case "proxy" ->
-                        proxy.plan(words.get(1), words.get(2), words.size() > 3 ? Integer.parseInt(words.get(3)) : 1);
-                    case "admin" -> administer(log, words);
-                    case "log" ->
-                        assertThat(join(log.stream(words.get(1)).readAll()).entries())
-                                .map(FeedEvent.Entry::message)
-                                .isEqualTo(words.subList(2, words.size()));
-                    default -> check(step, proxy);
-                }
+                run(step, log, proxy);
             }
+            beside.join();
         }
+    }
+
+    private void run(String step, LogClient log, FaultyProxy proxy) throws IOException {
+        List<String> words = expanded(step);
+        List<String> rest = words.subList(Math.min(2, words.size()), words.size());
+        switch (words.get(0)) {
+            case "given" -> join(log.appendAll(new AtomicAppend().addAll(words.get(1), rest)));
+            case "proxy" ->
+                proxy.plan(words.get(1), words.get(2), words.size() > 3 ? Integer.parseInt(words.get(3)) : 1);
+            case "admin" -> administer(log, words);
+            case "log" ->
+                assertThat(join(log.stream(words.get(1)).readAll()).entries())
+                        .map(FeedEvent.Entry::message)
+                        .isEqualTo(rest);
+            case "when-active", "when-waiting" -> runBeside(words, log, proxy);
+            case "failing" -> checkFailing(log, words.get(1), rest);
+            case "failed" ->
+                assertThat(entriesOf(log, words.get(1), "failedEntries"))
+                        .map(entry -> messageOf(log, entry))
+                        .isEqualTo(rest);
+            default -> check(step, proxy);
+        }
+    }
+
+    private void runBeside(List<String> words, LogClient log, FaultyProxy proxy) {
+        String member = "when-active".equals(words.get(0)) ? "owner" : "waiting";
+        beside = CompletableFuture.runAsync(
+                () -> {
+                    await().atMost(Duration.ofSeconds(30))
+                            .pollInterval(Duration.ofMillis(10))
+                            .until(() -> new Consumers(log)
+                                    .describe(words.get(1), 0)
+                                    .filter(json -> json.containsKey(member))
+                                    .isPresent());
+                    assertThatNoException()
+                            .isThrownBy(() -> run(String.join(" ", words.subList(2, words.size())), log, proxy));
+                },
+                task -> new Thread(task).start());
+    }
+
+    private static void checkFailing(LogClient log, String consumer, List<String> expected) {
+        List<JsonObject> failing = entriesOf(log, consumer, "failing");
+        assertThat(failing)
+                .map(entry -> messageOf(log, entry))
+                .isEqualTo(expected.stream().limit(1).toList());
+        assertThat(failing).allSatisfy(entry -> {
+            assertThat(entry.getInt("attempts")).isOne();
+            assertThat(entry.getString("error")).endsWith(String.join(" ", expected.subList(1, expected.size())));
+        });
+    }
+
+    private static List<JsonObject> entriesOf(LogClient log, String consumer, String member) {
+        return new Consumers(log)
+                .describe(consumer, 100)
+                .orElseThrow()
+                .getJsonArray(member)
+                .getValuesAs(JsonObject.class);
+    }
+
+    private static String messageOf(LogClient log, JsonObject entry) {
+        return join(log.read(entry.getInt("offset"), 1, Level.LINEARIZABLE))
+                .entries()
+                .get(0)
+                .message();
+    }
+
+    /** The offsets of the entries in the stream a that have these messages. */
+    private static List<Long> offsetsOf(LogClient log, List<String> messages) {
+        return join(log.stream("a").readAll()).entries().stream()
+                .filter(entry -> messages.contains(entry.message()))
+                .map(FeedEvent.Entry::offset)
+                .toList();
     }
 
     private void check(String step, FaultyProxy proxy) throws IOException {
@@ -90,7 +156,19 @@ final class ScenarioRun {
             }
             case "erase" -> join(log.erase(words.get(2), ""));
             case "rewind" -> new Consumers(log).rewind(words.get(2), 0);
-            case "retry" -> new Consumers(log).retry(words.get(2));
+            case "set-aside" ->
+                new Consumers(log)
+                        .setAside(
+                                words.get(2),
+                                offsetsOf(log, words.subList(3, words.size())).get(0));
+            case "dismiss" -> new Consumers(log).dismiss(words.get(2), offsetsOf(log, words.subList(3, words.size())));
+            case "retry" -> {
+                if (words.size() == 3) {
+                    new Consumers(log).retry(words.get(2));
+                } else {
+                    new Consumers(log).retry(words.get(2), offsetsOf(log, words.subList(3, words.size())));
+                }
+            }
             default -> {
                 formerLogId =
                         join(log.feed().readEnd(Level.LINEARIZABLE)).next().logId();

@@ -283,7 +283,7 @@ class ConsoleIT {
         page.click("#to-consumers");
 
         page.awaitText("tbody", "tickets none none ticket-* " + next + " <b>a/1");
-        page.awaitText("tbody", "Invalid position: not a JSON object");
+        page.awaitText("tbody", "invalid position: not a JSON object");
 
         long unread = appendTo("ticket-2", "unread");
         appendTo("failed:tickets", "{}");
@@ -295,19 +295,20 @@ class ConsoleIT {
                 "consumer:tickets",
                 "{\"streams\":\"ticket-*\",\"next\":" + next
                         + ",\"owner\":\"a\",\"waiting\":\"<b>down\",\"lostBelow\":1,\"own\":7}");
-        page.awaitText("tbody .problem", "Waits for its handler: <b>down");
-        assertThat(page.find("tbody").getText()).contains("May have lost").doesNotContain("wrong");
+        page.awaitText("tbody .problem", "waits for its handler: <b>down");
+        assertThat(page.find("tbody").getText()).contains("may have lost").doesNotContain("wrong");
 
         page.click("tbody .failed a");
         page.awaitText("#failed", "names no entry");
         page.click("#skip");
         page.confirm("Set entry " + unread + " aside");
-        page.awaitText("#failed", "Entry " + unread + " of ticket-2 was set aside");
+        page.awaitText("#failed", "Entry " + unread + " of ticket-2\nwas set aside");
         page.awaitText("tbody .position", Long.toString(unread + 1));
         assertThat(cluster.primary().client().messages("consumer:tickets"))
                 .last()
                 .asString()
-                .contains("\"own\":7", "\"generation\":1");
+                .contains("\"own\":7")
+                .doesNotContain("generation");
 
         appendTo("consumer:tickets", "{\"deleted\":true}");
         page.awaitText("#consumers-state", "There is no consumer tickets");
@@ -399,26 +400,6 @@ class ConsoleIT {
         assertThat(page.find("#entries-command").getDomProperty("value"))
                 .isEqualTo("curl -H 'Accept: application/x-ndjson' '"
                         + cluster.secondary(1).url() + "/api/v1/streams/parcel-1?erased=show'");
-    }
-
-    /** As after two lost races with a busy instance, which then passes the entry. */
-    @Test
-    void shouldLeaveNoHoldBehindARefusedChange() {
-        long entry = appendTo("busy-1", "handled");
-        String position = "{\"streams\":\"busy-*\",\"next\":" + (entry + 1) + ",\"generation\":0}";
-        appendTo("consumer:busy", "{\"hold\":" + appendTo("consumer:busy", position) + "}");
-
-        Object refusal = browser.executeAsyncScript("""
-                const [offset, done] = arguments;
-                import('./console/positions.js')
-                  .then(({ setAside }) => setAside('busy', { stream: 'busy-1', offset }, 0)).then(done, ({ message }) => done(message));
-                """, entry);
-
-        assertThat(refusal).isEqualTo("The consumer has moved meanwhile");
-        assertThat(cluster.primary().client().messages("consumer:busy"))
-                .hasSize(3)
-                .endsWith(position);
-        appendTo("consumer:busy", "{\"deleted\":true}");
     }
 
     @Test

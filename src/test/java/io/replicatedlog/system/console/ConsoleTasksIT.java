@@ -183,7 +183,7 @@ class ConsoleTasksIT {
                 handled.add(entry.offset());
             });
             enter("#consumers", cluster.tokens.named("billing-team", "log-consumer:billing", "log-reader:order-*"));
-            page.awaitText("tbody .problem", "Has set aside 1 failed entry");
+            page.awaitText("tbody .problem", "1 failed");
             page.click("tbody .failed a");
             page.awaitText("#failed", "no account for <b>card</b>");
             page.look("consumer");

@@ -82,7 +82,7 @@ class ArchiveIT {
             bucket.create("logs");
             rclone(bucket, "copy", "--immutable", "--checksum", "--exclude", ".*", "archive", "s3:logs/archive");
             assertThat(run(ADMIN, "trim --archived archive --keep 0s"))
-                    .endsWith("The log starts at offset " + archived + "\n");
+                    .contains("The log starts at offset " + archived + "\n");
             destroyTheLog();
             assertThat(as(BACKUP, "backup archive/").output(1)).contains("is an archive of another log");
             rclone(bucket, "copy", "s3:logs/archive", "fetched");

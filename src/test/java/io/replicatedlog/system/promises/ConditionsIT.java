@@ -43,6 +43,12 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/ingest/{name}/v1/logs",
             "/api/v1/trim",
             "/api/v1/erase",
+            "/api/v1/consumers/{name}",
+            "/api/v1/consumers/{name}/set-aside",
+            "/api/v1/consumers/{name}/retry",
+            "/api/v1/consumers/{name}/dismiss",
+            "/api/v1/consumers/{name}/rewind",
+            "/api/v1/consumers/{name}/errors",
             "/api/v1/cluster/primary",
             "/api/v1/cluster/nodes");
 

@@ -194,7 +194,7 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
 
         awaitMetric("unread_age_seconds\\{consumer=\"watched\".* [1-9].*", true);
         awaitMetric("owner\\{consumer=\"watched\".*", false);
-        assertThat(command("consumers")).containsPattern("watched +seen\\* +- +\\d+ +0 +\\d+[sm]\n");
+        assertThat(command("consumers")).containsPattern("watched +seen\\* +- +\\d+ +0 +\\d+[sm] +1\n");
         assertThat(command(
                         "consumers",
                         "rewind",
@@ -204,7 +204,7 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
                 .isEqualTo("watched continues at offset " + unread + ", in generation 1\n");
         assertThat(command("consumers", "--json"))
                 .contains("{\"name\":\"watched\",\"streams\":\"seen*\",\"position\":" + unread
-                        + ",\"generation\":1,\"oldestUnread\":" + unreadMs + "}");
+                        + ",\"generation\":1,\"oldestUnread\":" + unreadMs + ",");
     }
 
     @Test
@@ -263,6 +263,33 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
         new Consumers(log).rewind("stuck", hanging + 1);
 
         awaitHandled("one next 1");
+    }
+
+    @Test
+    void shouldShowAFailingEntryAndSetItAsideBesideABusyOwner() {
+        long bad = append("mixed-0", "bad");
+        append("mixed-1", Collections.nCopies(5_000, "work").toArray(String[]::new));
+        log.consume("mixed", "mixed-*", new ConsumerOptions().parallel(2), entry -> {
+            if (entry.offset() == bad) {
+                throw new IllegalStateException("no account");
+            }
+            Pause.ofMs(5);
+            entry.append("mixed.results", entry.message());
+            handled.add(entry.offset() + " " + entry.generation());
+        });
+        awaitMetric("failing_entries\\{consumer=\"mixed\".* 1.0", true);
+        assertThat(command("consumers"))
+                .containsPattern("mixed .* entry " + bad + " of mixed-0 has failed .*: .*no account\n");
+
+        new Consumers(log).setAside("mixed", bad);
+        await().atMost(SOON).until(() -> !messages("mixed.results").isEmpty());
+        for (int i = 0; i < 20; i++) { // the owner now stores a position every 50 ms
+            assertThat(new Consumers(log).retry("mixed")).isOne();
+        }
+
+        assertThat(handled).doesNotHaveDuplicates().allMatch(line -> line.endsWith(" 0"));
+        assertThat(command("consumers", "rewind", "mixed", "--to", "end", "--dry-run"))
+                .containsPattern("would pass [0-9,]+ unhandled entries from offset \\d+ on; nothing was changed");
     }
 
     private void awaitMetric(String pattern, boolean isThere) {

@@ -95,6 +95,14 @@ class TrueAnswersIT {
             new Row(ProblemType.CANNOT_LEAD, "POST /api/v1/cluster/primary", "{\"node\":\"ABSENT\"}"),
             new Row(null, ERASE, "{\"streams\":\"account\",\"dryRun\":true}"),
             new Row(null, TRIM, "{\"before\":0}"),
+            new Row(null, "GET /api/v1/consumers", ""),
+            new Row(null, "POST /api/v1/consumers/c/rewind", "{\"to\":\"end\",\"streams\":\"a\",\"dryRun\":true}"),
+            new Row(ProblemType.NO_SUCH_CONSUMER, "GET /api/v1/consumers/c", ""),
+            new Row(ProblemType.NO_SUCH_CONSUMER, "DELETE /api/v1/consumers/c", ""),
+            new Row(ProblemType.NO_SUCH_CONSUMER, "POST /api/v1/consumers/c/set-aside", "{\"offset\":1}"),
+            new Row(ProblemType.NO_SUCH_CONSUMER, "POST /api/v1/consumers/c/retry", "{}"),
+            new Row(ProblemType.NO_SUCH_CONSUMER, "POST /api/v1/consumers/c/dismiss", "{}"),
+            new Row(ProblemType.CANNOT_CHANGE_CONSUMER, "POST /api/v1/consumers/c/rewind", "{\"to\":999999}"),
             new Row(null, "POST /api/v1/cluster/nodes", "{\"url\":\"ABSENT\"}"),
             new Row(null, "POST /api/v1/cluster/primary", "{\"node\":\"PRIMARY\"}"));
 

@@ -66,6 +66,8 @@ class TrueAnswersTableTest {
                     BEYOND_COMMITTED,
                     MEMBERS_UNCHANGED,
                     CANNOT_LEAD,
+                    NO_SUCH_CONSUMER,
+                    CANNOT_CHANGE_CONSUMER,
                     NOT_FOUND -> Basis.LOG;
         };
     }
@@ -89,6 +91,7 @@ class TrueAnswersTableTest {
 
         assertThat(ApiDescription.operations()
                         .filter(one -> !one.path().endsWith("/v1/logs")) // ingest, with the errors of OTLP
+                        .filter(one -> !one.path().endsWith("/errors")) // changes only the memory of the primary
                         .filter(one -> !Set.of("GET", "HEAD", "OPTIONS").contains(one.method())
                                 && one.path().startsWith("/api/v1/"))
                         .map(one -> one.method() + " " + one.path().replaceAll("\\{[a-z]+}", "[^/]+")))

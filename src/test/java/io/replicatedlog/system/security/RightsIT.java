@@ -115,6 +115,16 @@ class RightsIT {
             POST /erase                         | {'offset':1,'dryRun':true}                          | AE
             POST /erase                         | {'offset':2,'dryRun':true}                          | AE
             POST /trim                          | {}                                                  | AT
+            GET /consumers                      |                                                     | ARrc
+            GET /consumers/billing              |                                                     | ARc
+            GET /consumers/mail                 |                                                     | AR
+            POST /consumers/billing/set-aside   | {}                                                  | Ac
+            POST /consumers/billing/retry       | {'offsets':[]}                                      | Ac
+            POST /consumers/billing/dismiss     | {'offsets':[]}                                      | Ac
+            POST /consumers/billing/rewind      | {}                                                  | Ac
+            POST /consumers/mail/rewind         | {}                                                  | A
+            POST /consumers/billing/errors      | {}                                                  | AWc
+            DELETE /consumers/billing           |                                                     | Ac
             """;
 
     private static SecuredCluster cluster;

@@ -12,9 +12,9 @@ import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerOptions;
-import io.replicatedlog.client.consumer.ConsumerReport;
 import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.client.consumer.LogConsumer;
+import jakarta.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,6 +109,19 @@ final class Consume implements Callable<Integer> {
             description = "Set an entry aside in failed:NAME after this many attempts. Default: no limit.")
     int attempts = Integer.MAX_VALUE;
 
+    @Option(
+            names = "--pause-after",
+            paramLabel = "N",
+            description =
+                    "After this many entries in a row are set aside, treat further failures as an outage. Default: no limit.")
+    int pauseAfter = Integer.MAX_VALUE;
+
+    @Option(
+            names = "--from",
+            paramLabel = "start|end",
+            description = "Where a consumer without a position begins. Default: start.")
+    String from = "start";
+
     @Option(names = "--handler-timeout", paramLabel = "SECONDS", description = "The limit of one attempt. Default: 60.")
     int handlerSeconds = 60;
 
@@ -163,8 +176,14 @@ final class Consume implements Callable<Integer> {
     }
 
     private ConsumerOptions options() {
-        if (attempts < 1) {
-            throw connection.misuse("--attempts must be at least 1");
+        if (attempts < 1 || pauseAfter < 1) {
+            throw connection.misuse((attempts < 1 ? "--attempts" : "--pause-after") + " must be at least 1");
+        }
+        if (pauseAfter < Integer.MAX_VALUE && attempts == Integer.MAX_VALUE) {
+            throw connection.misuse("--pause-after needs --attempts; without that limit, no entry is set aside");
+        }
+        if (!from.matches("start|end")) {
+            throw connection.misuse("--from must be start or end; for an offset, run consumers rewind first");
         }
         if (Math.min(handlerSeconds, leaseSeconds) < 1 || Math.max(handlerSeconds, leaseSeconds) > MAX_SECONDS) {
             throw connection.misuse("--handler-timeout and --lease must be from 1 to " + MAX_SECONDS);
@@ -175,7 +194,9 @@ final class Consume implements Callable<Integer> {
         if (window != null && (window < parallel || window > MAX_WINDOW)) {
             throw connection.misuse("--window must be from the number of --parallel to " + MAX_WINDOW);
         }
-        return (window == null ? new ConsumerOptions() : new ConsumerOptions().maxUnacknowledged(window))
+        ConsumerOptions start = "end".equals(from) ? new ConsumerOptions().fromEnd() : new ConsumerOptions();
+        return (window == null ? start : start.maxUnacknowledged(window))
+                .pauseAfter(pauseAfter)
                 .parallel(parallel)
                 .attempts(attempts)
                 .lease(Duration.ofSeconds(leaseSeconds))
@@ -231,8 +252,10 @@ final class Consume implements Callable<Integer> {
     /** Asks the log, because another instance may do the work. */
     private void awaitEnd(Consumers consumers, long end, CompletableFuture<Void> ended) {
         long availableNanos = System.nanoTime();
-        while (!consumers.report(name).filter(report -> hasReached(report, end)).isPresent()) {
-            Optional<String> outage = consumers.outage(name);
+        for (Optional<JsonObject> state = consumers.describe(name, 0);
+                state.filter(consumer -> hasReached(consumer, end)).isEmpty();
+                state = consumers.describe(name, 0)) {
+            Optional<String> outage = state.flatMap(Consume::outage);
             if (outage.isEmpty()) {
                 availableNanos = System.nanoTime();
             } else if (System.nanoTime() - availableNanos > connection.timeout().toNanos()) {
@@ -243,16 +266,28 @@ final class Consume implements Callable<Integer> {
         }
     }
 
-    private boolean hasReached(ConsumerReport report, long end) {
-        Optional<String> obstacle = report.invalid()
-                .map(why -> "has no valid position: " + why)
-                .or(() -> Optional.of(report.status().streams())
-                        .filter(other -> !other.equals(streams))
-                        .map(other -> "has a position in " + other + ", not in " + streams));
-        if (obstacle.isPresent()) {
-            throw new CommandFailure("Consumer " + name + " " + obstacle.get() + "; see consumers rewind --help");
+    /** The handler may also be unavailable for only the entry that holds the position up. */
+    private static Optional<String> outage(JsonObject consumer) {
+        return Optional.ofNullable(consumer.getString("waiting", null))
+                .or(() -> consumer.getJsonArray("failing").getValuesAs(JsonObject.class).stream()
+                        .limit(1)
+                        .filter(entry -> entry.getInt("attempts") == 0)
+                        .map(entry -> "entry " + entry.get("offset") + " waits: "
+                                + entry.getString("error", "the handler is unavailable"))
+                        .findAny());
+    }
+
+    private boolean hasReached(JsonObject consumer, long end) {
+        if (!streams.equals(consumer.getString("streams", null))) {
+            throw new CommandFailure("Consumer " + name
+                    + (consumer.containsKey("invalid")
+                            ? " has no valid position: " + consumer.getString("invalid")
+                            : " has a position in " + consumer.getString("streams") + ", not in " + streams)
+                    + "; see consumers rewind --help");
         }
-        return !report.isRetrying()
-                && (report.status().oldestUnread().isEmpty() || report.status().position() >= end);
+        JsonObject unread = consumer.getJsonObject("unread");
+        return !consumer.getBoolean("retrying")
+                && (unread != null && unread.getBoolean("complete") && !unread.containsKey("oldest")
+                        || consumer.getJsonNumber("position").longValue() >= end);
     }
 }

@@ -1,20 +1,16 @@
 package io.replicatedlog.cli;
 
-import static java.util.stream.Collectors.joining;
-
 import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.consume.ConsumerWords;
 import io.replicatedlog.cli.shell.JsonLine;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.consumer.ConsumerReport;
-import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
-import java.time.Duration;
-import java.time.Instant;
+import jakarta.json.JsonObject;
+import jakarta.json.stream.JsonGenerator;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -23,11 +19,21 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "consumers",
-        description = "List the consumers, with their unread, failed and lost entries; or change one.",
-        subcommands = {RewindConsumer.class, RetryConsumer.class, DismissConsumer.class, DeleteConsumer.class})
+        description = "List the consumers, with their unread, failing, failed and lost entries; or show or change one.",
+        subcommands = {
+            ShowConsumer.class,
+            SetEntryAside.class,
+            RetryConsumer.class,
+            DismissConsumer.class,
+            RewindConsumer.class,
+            DeleteConsumer.class
+        })
 final class ListConsumers implements Callable<Integer> {
 
     private static final String NONE = "-";
+    private static final String UNKNOWN = "?";
+    private static final String INVALID = "invalid";
+    private static final String OLDEST = "oldest";
 
     private final Shell shell;
 
@@ -46,94 +52,60 @@ final class ListConsumers implements Callable<Integer> {
         try (LogClient log = connection.client().build();
                 Lines out = shell.lines()) {
             Consumers all = new Consumers(log);
-            List<ConsumerReport> consumers = all.reports();
-            if (isJson) {
-                consumers.forEach(consumer -> out.write(json(consumer, outage(consumer, all))));
+            List<JsonObject> consumers = all.describe();
+            if (isJson) { // a script takes a missing time for "nothing unread", so each search must end
+                consumers.forEach(consumer ->
+                        all.searched(consumer).map(ListConsumers::json).ifPresent(out::write));
             } else {
-                Table table =
-                        new Table("CONSUMER", "STREAMS", "OWNER", "POSITION", "GENERATION", "UNREAD-AGE", "PROBLEM");
-                consumers.forEach(consumer -> add(consumer, outage(consumer, all), table));
+                Table table = new Table(
+                        "CONSUMER", "STREAMS", "OWNER", "POSITION", "GENERATION", "UNREAD-AGE", "UNREAD", "PROBLEM");
+                consumers.forEach(consumer -> add(consumer, table));
                 table.writeTo(out);
             }
             return 0;
         }
     }
 
-    private static Optional<String> outage(ConsumerReport report, Consumers all) {
-        return report.status().owner().isEmpty()
-                ? Optional.empty()
-                : all.outage(report.status().name());
-    }
-
-    private static void add(ConsumerReport report, Optional<String> outage, Table table) {
-        ConsumerStatus consumer = report.status();
-        if (consumer.position() < 0) {
-            table.add(
-                    consumer.name(),
-                    NONE,
-                    NONE,
-                    NONE,
-                    NONE,
-                    NONE,
-                    problem(consumer) + ": " + Lines.printable(report.invalid().orElse("")));
+    private static void add(JsonObject consumer, Table table) {
+        String problems = String.join("; ", ConsumerWords.problems(consumer));
+        if (consumer.containsKey(INVALID)) {
+            table.add(consumer.getString("name"), NONE, NONE, NONE, NONE, NONE, NONE, problems);
             return;
         }
+        JsonObject unread = consumer.getJsonObject("unread");
+        String without = unread != null && unread.getBoolean("complete") ? NONE : UNKNOWN;
+        boolean hasOldest = unread != null && unread.containsKey(OLDEST);
         table.add(
-                consumer.name(),
-                consumer.streams(),
-                consumer.owner().isEmpty() ? NONE : Lines.printable(consumer.owner()),
-                consumer.position(),
-                consumer.generation(),
-                consumer.oldestUnread().map(ListConsumers::age).orElse(NONE),
-                Stream.of(
-                                failures(report),
-                                problem(consumer),
-                                outage.map(why -> "waits for its handler: " + why)
-                                        .orElse(""))
-                        .filter(text -> !text.isEmpty())
-                        .collect(joining("; ")));
+                consumer.getString("name"),
+                consumer.getString("streams"),
+                consumer.getString("owner", NONE),
+                consumer.get("position"),
+                consumer.get("generation"),
+                hasOldest ? ConsumerWords.age(unread.getJsonObject(OLDEST)) : without,
+                hasOldest ? unread.get("count") + (unread.getBoolean("complete") ? "" : "+") : without,
+                problems);
     }
 
-    private static String failures(ConsumerReport report) {
-        return report.failed() == 0 ? "" : report.failed() + " failed" + (report.isRetrying() ? ", retrying" : "");
-    }
-
-    private static String problem(ConsumerStatus consumer) {
-        if (consumer.position() < 0) {
-            return "invalid position";
-        }
-        return consumer.mayHaveLost() ? "may have lost trimmed entries" : "";
-    }
-
-    private static String age(Instant time) {
-        Duration age = Duration.between(time, Instant.now());
-        if (age.toMinutes() < 2) {
-            return Math.max(0, age.toSeconds()) + "s";
-        }
-        return age.toHours() < 2 ? age.toMinutes() + "m" : age.toHours() + "h";
-    }
-
-    private static String json(ConsumerReport report, Optional<String> outage) {
-        ConsumerStatus consumer = report.status();
+    private static String json(JsonObject consumer) {
         return JsonLine.of(json -> {
-            json.write("name", consumer.name());
-            if (consumer.position() >= 0) {
-                json.write("streams", consumer.streams())
-                        .write("position", consumer.position())
-                        .write("generation", consumer.generation());
+            copy(consumer, json, "name", "streams", "position", "generation", "owner");
+            JsonObject unread = consumer.getJsonObject("unread");
+            if (unread != null && unread.containsKey(OLDEST)) {
+                json.write("oldestUnread", unread.getJsonObject(OLDEST).get("timestamp"));
             }
-            if (!consumer.owner().isEmpty()) {
-                json.write("owner", consumer.owner());
+            if (consumer.getInt("failed", 0) > 0) {
+                copy(consumer, json, "failed", "retrying");
             }
-            consumer.oldestUnread().ifPresent(time -> json.write("oldestUnread", time.toEpochMilli()));
-            if (report.failed() > 0) {
-                json.write("failed", report.failed()).write("retrying", report.isRetrying());
+            if (consumer.containsKey(INVALID)) {
+                json.write("problem", "invalid position").write("detail", consumer.get(INVALID));
+            } else if (consumer.getBoolean("mayHaveLost")) {
+                json.write("problem", "may have lost trimmed entries");
             }
-            if (!problem(consumer).isEmpty()) {
-                json.write("problem", problem(consumer));
-            }
-            outage.ifPresent(why -> json.write("waiting", why));
-            report.invalid().ifPresent(why -> json.write("detail", why));
+            copy(consumer, json, "waiting", "unread", "failing", "problems");
         });
+    }
+
+    private static void copy(JsonObject from, JsonGenerator to, String... members) {
+        Stream.of(members).filter(from::containsKey).forEach(member -> to.write(member, from.get(member)));
     }
 }

@@ -1,34 +1,34 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.audit.Words;
-import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.consumer.Consumers;
+import jakarta.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 @Command(name = "retry", description = "Deliver the entries that a consumer has set aside again.")
-final class RetryConsumer extends ConsumerChange {
+final class RetryConsumer extends ConsumerCommand {
+
+    @Parameters(index = "1..*", paramLabel = "OFFSET", description = "Only these failed entries. Default: all.")
+    List<Long> offsets = new ArrayList<>();
 
     RetryConsumer(Shell shell) {
         super(shell);
     }
 
     @Override
-    String change(LogClient log) {
-        shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
-        Consumers consumers = new Consumers(log);
-        long count = consumers.retry(name);
-        if (count == 0
-                && consumers
-                        .report(name)
-                        .filter(report -> report.status().mayHaveLost())
-                        .isPresent()) {
-            return name + " has no failed entries left in the log, but may have lost trimmed entries";
+    void run(LogClient log) {
+        JsonObject answer = change(log, "/retry", chosen(offsets));
+        long count = number(answer, "entries");
+        if (count > 0) {
+            shell.print(name + " receives " + Words.count(count, "failed entry", "failed entries")
+                    + " again, as soon as an instance runs");
+        } else {
+            shell.print(name + " has no failed entries"
+                    + (answer.getBoolean("mayHaveLost") ? " left in the log, but may have lost trimmed entries" : ""));
         }
-        return count == 0
-                ? name + " has no failed entries"
-                : name + " receives " + Words.count(count, "failed entry", "failed entries")
-                        + " again, as soon as an instance runs";
     }
 }

@@ -1,21 +1,20 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.cli.calls.AdminCalls;
+import io.replicatedlog.cli.consume.ConsumerWords;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.client.Feed;
-import io.replicatedlog.client.FeedPage;
-import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.consumer.Consumers;
+import jakarta.json.Json;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonObjectBuilder;
 import java.time.OffsetDateTime;
-import java.util.function.ToLongFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "rewind",
-        description = "Move the position of a consumer, also while it runs, and raise its generation.")
-final class RewindConsumer extends ConsumerChange {
+        description =
+                "Move the position of a consumer, also while it runs, and raise its generation. To skip one entry, use set-aside.")
+final class RewindConsumer extends ConsumerCommand {
 
     @Option(names = "--to", paramLabel = "OFFSET", description = "The next offset to handle, start or end.")
     String to;
@@ -32,53 +31,50 @@ final class RewindConsumer extends ConsumerChange {
             description = "What the consumer reads from now on. Needed if it has no position.")
     String streams;
 
+    @Option(
+            names = "--dry-run",
+            description = "Change nothing, and say how many unhandled entries the rewind would pass.")
+    boolean isDryRun;
+
     RewindConsumer(Shell shell) {
         super(shell);
     }
 
     @Override
-    String change(LogClient log) {
-        long offset = target().applyAsLong(log);
-        Consumers consumers = new Consumers(log);
-        shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
-        long generation = streams == null ? consumers.rewind(name, offset) : consumers.rewind(name, streams, offset);
-        return name + " continues at offset " + offset + ", in generation " + generation;
+    void run(LogClient log) {
+        JsonObjectBuilder body = streams == null ? target() : target().add("streams", streams);
+        JsonObject answer = isDryRun ? post(log, "/rewind", body.add("dryRun", true)) : change(log, "/rewind", body);
+        shell.print(name + (isDryRun ? " would continue" : " continues") + " at offset " + number(answer, "position")
+                + ", in generation " + number(answer, "generation") + passed(answer)
+                + (isDryRun ? "; nothing was changed" : ""));
     }
 
-    private ToLongFunction<LogClient> target() {
+    private String passed(JsonObject answer) {
+        JsonObject before = answer.getJsonObject("before");
+        JsonObject passed = answer.getJsonObject("passed");
+        if (before == null
+                || number(before, "position") >= number(answer, "position")
+                || passed != null && passed.getBoolean("complete") && number(passed, "count") == 0) {
+            return "";
+        }
+        return (isDryRun ? "; it would pass " : "; it passes ")
+                + (passed == null || number(passed, "count") == 0
+                        ? "any unhandled entries"
+                        : ConsumerWords.count(passed, "unhandled entry", "unhandled entries"))
+                + " from offset " + number(before, "position") + " on";
+    }
+
+    private JsonObjectBuilder target() {
         if ((to == null) == (since == null)) {
             throw connection.misuse("Give either --to or --since");
         }
+        JsonObjectBuilder body = Json.createObjectBuilder();
         if (since != null) {
-            return this::firstSince;
+            return body.add("since", since.toInstant().toString());
         }
-        return switch (to) {
-            case "start" -> log -> ends(log).start();
-            case "end" -> log -> ends(log).committed();
-            default -> {
-                if (!to.matches("[0-9]{1,18}")) {
-                    throw connection.misuse("--to must be an offset, start or end");
-                }
-                yield log -> Long.parseLong(to);
-            }
-        };
-    }
-
-    /** Every feed knows the ends and the times of the log, and the consumer's own token may read this one. */
-    private Feed positions(LogClient log) {
-        return log.feed("consumer:" + name);
-    }
-
-    private FeedPage ends(LogClient log) {
-        return positions(log).readEnd(Level.LINEARIZABLE).toCompletableFuture().join();
-    }
-
-    private long firstSince(LogClient log) {
-        long offset = positions(log)
-                .find(since.toInstant(), Level.LINEARIZABLE)
-                .toCompletableFuture()
-                .join()
-                .offset();
-        return offset < 0 ? ends(log).start() : offset;
+        if (!to.matches("start|end|[0-9]{1,18}")) {
+            throw connection.misuse("--to must be an offset, start or end");
+        }
+        return to.matches("start|end") ? body.add("to", to) : body.add("to", Long.parseLong(to));
     }
 }

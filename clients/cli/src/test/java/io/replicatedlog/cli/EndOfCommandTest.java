@@ -154,7 +154,25 @@ class EndOfCommandTest {
                     "PROBLEM",
                     "after 0 lines",
                     "after 0 lines",
-                    box -> box.node.on("/streams", 200, "{'streams':[]}")),
+                    box -> box.node.on("/consumers", 200, "{'consumers':[]}")),
+            new Row(
+                    "consumers show",
+                    "c",
+                    Work.OUTPUT,
+                    true,
+                    "none",
+                    "after 0 lines",
+                    "nothing was changed",
+                    EndOfCommandTest::storePosition),
+            new Row(
+                    "consumers set-aside",
+                    "c 9",
+                    Work.CHANGE,
+                    true,
+                    "consumers retry c 9",
+                    "c continues without",
+                    "may take effect",
+                    EndOfCommandTest::storePosition),
             new Row(
                     "consumers rewind",
                     "c --to 1 --streams s",
@@ -163,7 +181,7 @@ class EndOfCommandTest {
                     "in generation 0",
                     "c continues at offset 1",
                     "may take effect",
-                    box -> box.node.on("/streams/consumer:c", 200, NO_ENTRIES).on("/append", 200, STORED)),
+                    EndOfCommandTest::storePosition),
             new Row(
                     "consumers retry",
                     "c",
@@ -189,7 +207,7 @@ class EndOfCommandTest {
                     true,
                     "--to 9",
                     "c is deleted",
-                    "nothing was changed",
+                    "may take effect",
                     EndOfCommandTest::storePosition),
             new Row(
                     "consume",
@@ -770,6 +788,7 @@ class EndOfCommandTest {
     private static void storePosition(Sandbox box) {
         String position =
                 "{'streams':'s','next':9,'generation':0,'owner':'o','leaseMs':3600000,'serial':1}".replace("'", "\\'");
+        String place = "'streams':'s','position':9,'generation':0";
         String none = "{'entries':[],'next':10,'start':0,'committed':10}";
         box.node
                 .on(
@@ -778,8 +797,15 @@ class EndOfCommandTest {
                         "{'entries':[{'offset':9,'epoch':1,'timestamp':1,'stream':'consumer:c','message':'" + position
                                 + "'}],'next':10,'start':0,'committed':10}")
                 .on("/streams/s", 200, none)
-                .on("/streams/failed:c", 200, none)
-                .on("/append", 200, STORED);
+                .on(
+                        "/consumers/c",
+                        200,
+                        "{'name':'c','problems':[],'failing':[],'retrying':false,'unread':{'count':0,'complete':true},"
+                                + place + ",'before':{" + place + "}}")
+                .on("/consumers/c/set-aside", 200, "{'entries':1}")
+                .on("/consumers/c/retry", 200, "{'entries':0,'mayHaveLost':false}")
+                .on("/consumers/c/dismiss", 200, "{'entries':0}")
+                .on("/consumers/c/rewind", 200, "{'position':1,'generation':0}");
     }
 
     private static void copyBackup(Sandbox box) throws IOException {

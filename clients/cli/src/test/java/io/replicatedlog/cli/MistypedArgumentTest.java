@@ -39,6 +39,7 @@ class MistypedArgumentTest {
             "streams",
             "consume",
             "consumers",
+            "consumers show",
             "status",
             "members add",
             "promote",
@@ -83,11 +84,13 @@ class MistypedArgumentTest {
             new Row("erase", "customer --reason M\uFFFD\uFFFDller", "set LC_ALL=C.UTF-8"),
             new Row("erase", "later", "No message", 1),
             new Row("members remove", "http://later", "No member", 1),
-            new Row("consumers rewind", "c --to 30 --streams s", "Invalid offset 30"),
-            new Row("consumers rewind", "c --to 3", "check the name"),
-            new Row("consumers retry", "c", "check the name"),
-            new Row("consumers dismiss", "c", "check the name"),
-            new Row("consumers delete", "c", "check the name"),
+            new Row("consumers rewind", "c --to 3O", "--to must be"),
+            new Row("consumers rewind", "c --to 3", "check the name", 1),
+            new Row("consumers set-aside", "c", "Missing required parameter"),
+            new Row("consumers retry", "c 12,13", "is not a"),
+            new Row("consumers dismiss", "c -- -1", "at least 0"),
+            new Row("consumers dismiss", "c/../d", "Invalid name"),
+            new Row("consumers delete", "c", "check the name", 1),
             new Row("backup", "@tiny", "not a backup"),
             new Row("backup", "@diary", "not a backup"),
             new Row("backup", "@data", "is a folder"),
@@ -199,6 +202,8 @@ class MistypedArgumentTest {
         box.seal();
         box.init();
         box.url = row.command().startsWith("audit") ? box.log.url() : box.node.url();
+        String unknown =
+                "{'type':'urn:replicated-log:problem:no-such-consumer','detail':'check the name','appended':'no'}";
         box.node
                 .on("/trim", 409, "{'type':'urn:replicated-log:problem:cannot-trim','detail':'replicatedlog.keep'}")
                 .on("/trim", 200, "{'start':30}")
@@ -206,8 +211,8 @@ class MistypedArgumentTest {
                 .on("/erase", 200, "{'offset':30}")
                 .on("/cluster/nodes", 404, "{'detail':'No member'}")
                 .on("/cluster/nodes", 200, "{'state':'removed','done':true}")
-                .on("/streams/consumer:c", 200, "{'entries':[],'next':0,'start':0,'committed':10}")
-                .on("/streams/consumer:c", 200, "{'entries':[],'next':0,'start':0,'committed':30}")
+                .on("/consumers/c", 404, unknown)
+                .on("/consumers/c/rewind", 404, unknown)
                 .on("/backup", 200, Sandbox.backup());
         box.node.beforeAnswer = path -> {
             if (path.endsWith("/backup")) {

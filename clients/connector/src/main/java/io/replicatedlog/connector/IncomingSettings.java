@@ -35,13 +35,26 @@ record IncomingSettings(
         ConsumerOptions bounded = attributes
                 .optional("max-unacknowledged", entries -> leased.maxUnacknowledged(Integer.parseInt(entries)))
                 .orElse(leased);
-        ConsumerOptions options = attributes
+        ConsumerOptions parallel = attributes
                 .optional("parallel", number -> bounded.parallel(Integer.parseInt(number)))
                 .orElse(bounded);
+        ConsumerOptions pausing = attributes
+                .optional("pause-after", entries -> parallel.pauseAfter(Integer.parseInt(entries)))
+                .orElse(parallel);
+        ConsumerOptions options =
+                attributes.optional("from", place -> from(place, pausing)).orElse(pausing);
         Function<Delivery, Object> decoder = attributes
                 .optional("payload", payload -> decoder(payload, jsonb))
                 .orElse(Delivery::message);
         return new IncomingSettings(attributes.channel(), consumer, streams, options, decoder);
+    }
+
+    private static ConsumerOptions from(String place, ConsumerOptions options) {
+        return switch (place) {
+            case "start" -> options;
+            case "end" -> options.fromEnd();
+            default -> throw new IllegalArgumentException("Expected start or end");
+        };
     }
 
     private static String consumer(String name, Set<String> taken, LogClient log) {

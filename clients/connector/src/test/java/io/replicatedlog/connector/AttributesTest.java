@@ -38,6 +38,7 @@ class AttributesTest {
             orders | consumer=a,lease-ms=5s           | orders.lease-ms cannot be "5s". Expected a whole number
             orders | consumer=a,parallel=0            | orders.parallel cannot be "0". Invalid parallel
             orders | consumer=a,max-unacknowledged=0  | orders.max-unacknowledged cannot be "0". Invalid maxUn
+            orders | consumer=a,from=17               | orders.from cannot be "17". Expected start or end
             v1.new | consumer=a,attempts=0            | "v1.new".attempts cannot be "0".
             """)
     void shouldRefuseAnIncomingChannel(String channel, String settings, String message) {
@@ -48,14 +49,18 @@ class AttributesTest {
 
     @Test
     void shouldPassEachAttributeToTheConsumer() {
-        assertThat(readIncoming("orders", "consumer=a,attempts=2,lease-ms=3000,max-unacknowledged=1")
+        assertThat(readIncoming(
+                                "orders",
+                                "consumer=a,attempts=2,lease-ms=3000,max-unacknowledged=1,pause-after=4,from=end")
                         .options())
                 .usingRecursiveComparison()
                 .isEqualTo(new ConsumerOptions()
                         .onDemand()
                         .attempts(2)
                         .lease(Duration.ofSeconds(3))
-                        .maxUnacknowledged(1));
+                        .maxUnacknowledged(1)
+                        .pauseAfter(4)
+                        .fromEnd());
     }
 
     @Test

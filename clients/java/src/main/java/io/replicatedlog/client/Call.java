@@ -245,8 +245,9 @@ final class Call {
             refuse(ProblemDocument.of(reply), mayHaveBeenStored);
         } else {
             ProblemDocument problem = ProblemDocument.of(reply);
-            boolean isUnknown = mayHaveBeenStored || !problem.isNothingAppended();
-            if (token.isFinal(reply, nowMs)) {
+            boolean isUnrouted = reply.status() == 404 && isOfConsumers(); // without a type, the node is starting
+            boolean isUnknown = mayHaveBeenStored || !problem.isNothingAppended() && !isUnrouted;
+            if (token.isFinal(reply, nowMs) || isUnrouted && !problem.type().isEmpty()) {
                 refuse(problem, isUnknown);
             } else {
                 retryAfter(node, reply, tookMs, isUnknown);
@@ -300,6 +301,14 @@ final class Call {
             lastAnswer = isAnswer ? lastFailure : lastAnswer;
             mayBeStored = isUnknown && isAppend;
         }
-        startAttempt();
+        if (isUnknown && isAppend && isOfConsumers()) {
+            abort(Reason.NODES, "The change may have been made; look at the consumer before you repeat it");
+        } else {
+            startAttempt();
+        }
+    }
+
+    private boolean isOfConsumers() {
+        return shared == null && request.isOfConsumers();
     }
 }

@@ -319,6 +319,11 @@ public class LogClient implements AutoCloseable {
         return consumers.startAsync(name, streams, options, handler);
     }
 
+    /** Returns the routes that list and change consumers. Most applications use {@link io.replicatedlog.client.consumer.Consumers}. */
+    public ConsumerRoutes consumerRoutes() {
+        return new ConsumerRoutes(reader);
+    }
+
     /**
      * Returns how many entries each running consumer of this client has set aside, by its name, for a health check. Entries that
      * an operator has retried or dismissed do not count. Sends no request.

@@ -14,15 +14,11 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
-import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
 /** Posts each entry as a CloudEvent in binary mode. Follows no redirect, and knows no token of the log. Thread-safe. */
 public final class EntryPost implements Receiver {
@@ -34,23 +30,6 @@ public final class EntryPost implements Receiver {
     private final WebService service;
     private final Supplier<Optional<String>> token;
     private final Set<Integer> waitOn;
-    private final CountDownLatch stopping = new CountDownLatch(1);
-    private final AtomicReference<Pause> pause = new AtomicReference<>(new Pause(System.nanoTime(), 0));
-
-    /**
-     * A pause that the service has asked for.
-     *
-     * @param untilNanos by {@link System#nanoTime}
-     * @param generation a rewind ends the pause
-     */
-    private record Pause(long untilNanos, long generation) {
-
-        long leftNanos(Delivery entry) {
-            return entry.generation() == generation || entry.generation() < 0 && generation < 0
-                    ? untilNanos - System.nanoTime()
-                    : 0;
-        }
-    }
 
     /**
      * @param tls empty for the authorities of Java
@@ -70,39 +49,28 @@ public final class EntryPost implements Receiver {
 
     @Override
     public void handle(Delivery entry) throws Unhandled, InterruptedException {
-        do {
-            if (stopping.await(pause.get().leftNanos(entry), TimeUnit.NANOSECONDS)) {
-                throw new Unhandled("the command stops");
-            }
-        } while (pause.get().leftNanos(entry) > 0);
         Answer answer = service.send(request(entry), entry);
         int status = answer.status();
         if (status / 100 == 2) {
             return;
         }
         Duration asked = answer.retryAfter().map(EntryPost::pause).orElse(Duration.ZERO);
-        pause.updateAndGet(old -> old.leftNanos(entry) >= asked.toNanos()
-                ? old
-                : new Pause(System.nanoTime() + asked.toNanos(), entry.generation()));
         String why = "the service answered with status " + status
                 + (status / 100 == 3 ? ", and consume follows no redirect" : "")
-                + (asked.isZero()
-                        ? ""
-                        : ", and asks for a pause of " + asked.toSeconds() + " s, for which the next request waits");
+                + (asked.isZero() ? "" : ", and asks for a pause of " + asked.toSeconds() + " s");
         if (UNAVAILABLE.contains(status) || waitOn.contains(status)) {
-            throw new HandlerUnavailableException(why); // without the text, because no erasure reaches a position
+            throw HandlerUnavailableException.after(
+                    asked, why); // without the text, because no erasure reaches a position
         }
         String text = answer.text().replaceAll("[\\p{C}\\p{Z}]+", " ").strip();
-        throw new Unhandled(why + (text.isEmpty() ? "" : ": " + text));
+        throw new Unhandled(why + (text.isEmpty() ? "" : ": " + text), null, asked);
     }
 
     private ClassicHttpRequest request(Delivery entry) {
         boolean isJson =
                 new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data().isPresent();
         byte[] body = entry.message().getBytes(UTF_8);
-        ClassicHttpRequest request = new BasicClassicHttpRequest("POST", null, null, url.target());
-        request.addHeader("Host", url.authority());
-        request.addHeader("User-Agent", "replicated-log");
+        ClassicHttpRequest request = url.request("POST");
         request.addHeader("Content-Type", isJson ? "application/json" : "text/plain; charset=utf-8");
         request.addHeader("Content-Length", body.length);
         request.addHeader("ce-specversion", "1.0");
@@ -140,11 +108,6 @@ public final class EntryPost implements Receiver {
         } catch (DateTimeException e) {
             return Duration.ZERO;
         }
-    }
-
-    @Override
-    public void stopWaiting() {
-        stopping.countDown();
     }
 
     @Override

@@ -1,32 +1,28 @@
 package io.replicatedlog.cli.consume;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.Charset;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.ClassicHttpResponse;
-import org.apache.hc.core5.http.ContentType;
 import org.apache.hc.core5.http.Header;
-import org.apache.hc.core5.http.HttpEntity;
 import org.apache.hc.core5.http.HttpException;
 import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.DefaultBHttpClientConnection;
@@ -41,8 +37,8 @@ final class ServiceConnection implements AutoCloseable {
 
     private static final int MAX_CONNECT_MS = 10_000;
 
-    /** The start of an answer's body that is kept. */
-    private static final int KEPT_BYTES = 600;
+    /** A load balancer may forget an idle connection without a word. The next request would then wait for its whole limit. */
+    private static final long MAX_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Http1Config LIMITS = Http1Config.custom()
             .setMaxLineLength(64 * 1024)
@@ -52,10 +48,12 @@ final class ServiceConnection implements AutoCloseable {
     private static final HttpRequestExecutor REQUESTS = new HttpRequestExecutor();
 
     private final Socket socket;
+    private final PatientSocket patient;
     private final Http http = new Http();
 
     private boolean isReusable;
     private long receivedBefore;
+    private long usedNanos;
 
     /** @param text the start of the body */
     record Answer(int status, Optional<String> retryAfter, String text) {}
@@ -98,6 +96,7 @@ final class ServiceConnection implements AutoCloseable {
 
     private ServiceConnection(Socket socket) {
         this.socket = socket;
+        this.patient = new PatientSocket(socket);
     }
 
     /** @throws HandlerUnavailableException if no address of the host accepts a connection */
@@ -135,12 +134,13 @@ final class ServiceConnection implements AutoCloseable {
         socket.setTcpNoDelay(true);
         socket.connect(new InetSocketAddress(address, url.port()), limitMs);
         if (!url.isSecure()) {
-            http.use(socket);
+            http.use(patient);
             return;
         }
-        SSLSocket secure = (SSLSocket) tls.createSocket(socket, url.host(), url.port(), true);
+        SSLSocket secure = (SSLSocket) tls.createSocket(patient, url.host(), url.port(), true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        url.serverName().ifPresent(name -> parameters.setServerNames(List.of(new SNIHostName(name))));
         secure.setSSLParameters(parameters);
         secure.setSoTimeout(limitMs);
         secure.startHandshake();
@@ -148,7 +148,7 @@ final class ServiceConnection implements AutoCloseable {
         http.use(secure);
     }
 
-    /** @throws SocketTimeoutException if the whole answer takes longer than the limit */
+    /** @throws SocketTimeoutException if the status takes longer than the limit */
     Answer send(ClassicHttpRequest request, Duration limit) throws IOException {
         isReusable = false;
         receivedBefore = received();
@@ -165,32 +165,19 @@ final class ServiceConnection implements AutoCloseable {
                     : e instanceof IOException failure ? failure : new IOException("the answer is not HTTP", e);
         } finally {
             isReusable &= deadline.complete(null);
+            usedNanos = System.nanoTime();
         }
     }
 
     private Answer exchange(ClassicHttpRequest request) throws IOException, HttpException {
         HttpCoreContext context = HttpCoreContext.create();
         ClassicHttpResponse response = REQUESTS.execute(request, http, context);
-        HttpEntity body = response.getEntity();
-        String text = "";
-        if (body != null) {
-            InputStream in = body.getContent();
-            text = new String(in.readNBytes(KEPT_BYTES), charset(body));
-            in.transferTo(OutputStream.nullOutputStream());
-        }
-        isReusable = REQUESTS.keepAlive(request, response, http, context);
+        AnswerText body = AnswerText.of(response.getEntity());
+        isReusable = body.isWhole() && !patient.hasFailed() && REQUESTS.keepAlive(request, response, http, context);
         return new Answer(
                 response.getCode(),
                 Optional.ofNullable(response.getFirstHeader("Retry-After")).map(Header::getValue),
-                text);
-    }
-
-    private static Charset charset(HttpEntity body) {
-        try {
-            return ContentType.getCharset(ContentType.parseLenient(body.getContentType()), UTF_8);
-        } catch (IllegalArgumentException e) {
-            return UTF_8;
-        }
+                body.text());
     }
 
     /** Returns whether the last request has got a byte of an answer. */
@@ -202,10 +189,12 @@ final class ServiceConnection implements AutoCloseable {
         return http.getEndpointDetails().getReceivedBytesCount();
     }
 
-    /** Returns whether the service has sent nothing since its answer. Such bytes would be taken for the next answer. */
-    boolean isSilent() {
+    /** Returns whether an idle connection can take a request. Bytes that have come since the last answer would be taken for the next one. */
+    boolean isFit() {
         try {
-            return socket.getInputStream().available() == 0 && !http.hasBufferedBytes();
+            return System.nanoTime() - usedNanos < MAX_IDLE_NANOS
+                    && socket.getInputStream().available() == 0
+                    && !http.hasBufferedBytes();
         } catch (IOException e) {
             return false;
         }

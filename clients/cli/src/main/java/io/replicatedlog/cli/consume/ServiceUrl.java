@@ -2,11 +2,14 @@ package io.replicatedlog.cli.consume;
 
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.hc.core5.http.ClassicHttpRequest;
+import org.apache.hc.core5.http.message.BasicClassicHttpRequest;
 
 /**
- * The address of a web service. A host may have an underscore, as the services of Compose do.
+ * The address of a web service. Without TLS, a host may have an underscore, as the services of Compose do.
  *
  * @param host without the brackets of an IPv6 address
  * @param authority the host and the port, as they were written
@@ -37,6 +40,11 @@ record ServiceUrl(boolean isSecure, String host, int port, String authority, Str
         if (port < 1 || port > MAX_PORT) {
             throw new IllegalArgumentException(advice);
         }
+        if (isSecure && url.getRawAuthority().contains("_")) {
+            throw new IllegalArgumentException(
+                    "The host of --post has an underscore, and Java checks no certificate for such a name."
+                            + " Give the service a name without one, as a network alias of Compose does");
+        }
         return new ServiceUrl(
                 isSecure,
                 parts.group(1) != null ? parts.group(1) : parts.group(2),
@@ -44,5 +52,19 @@ record ServiceUrl(boolean isSecure, String host, int port, String authority, Str
                 url.getRawAuthority(),
                 (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
                         + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery()));
+    }
+
+    /** The name that TLS sends to the server; empty for an address. Java itself sends only names with a dot. */
+    Optional<String> serverName() {
+        return Optional.of(host.replaceFirst("\\.$", ""))
+                .filter(name -> !name.contains(":") && !name.matches("[0-9.]*"));
+    }
+
+    /** A request to this address, without a body. */
+    ClassicHttpRequest request(String method) {
+        ClassicHttpRequest request = new BasicClassicHttpRequest(method, null, null, target);
+        request.addHeader("Host", authority);
+        request.addHeader("User-Agent", "replicated-log");
+        return request;
     }
 }

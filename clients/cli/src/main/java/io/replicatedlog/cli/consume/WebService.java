@@ -20,13 +20,15 @@ import org.apache.hc.core5.http.ClassicHttpRequest;
 
 /**
  * Sends requests to a web service, and decides whether a missing answer counts against the entry. It must count for an entry that crashes
- * the service. It must not count for an idle connection that the service has closed, nor finally for the other entries in that crash.
- * Thread-safe.
+ * the service. It must not finally count if the service answers nothing at all, nor for a connection that was lost while it was idle,
+ * nor for the other entries in a crash. So the last attempt counts only if the service has answered a probe just before it. Thread-safe.
  */
 final class WebService implements AutoCloseable {
 
     /** The time in which the other requests of a crash fail. */
     private static final long SAME_CRASH_MS = 500;
+
+    private static final Duration MAX_PROBE = Duration.ofSeconds(10);
 
     /** Some servers send this status before they close an idle connection. */
     private static final int IDLE_TOO_LONG = 408;
@@ -49,7 +51,7 @@ final class WebService implements AutoCloseable {
 
     /** Why the next request of a stream needs care. Either one takes a new connection. */
     private enum Doubt {
-        REUSED_CONNECTION,
+        UNANSWERED,
         NOT_ALONE
     }
 
@@ -62,13 +64,16 @@ final class WebService implements AutoCloseable {
 
     /** @throws HandlerUnavailableException if the request does not count as an attempt */
     Answer send(ClassicHttpRequest request, Delivery entry) throws Unhandled, InterruptedException {
-        boolean isAlone = doubts.get(entry.stream()) == Doubt.NOT_ALONE;
-        Lock turn = isAlone ? turns.writeLock() : turns.readLock();
+        Doubt doubt = doubts.get(entry.stream());
+        boolean isLast = entry.attempt() >= attempts;
+        Lock turn = doubt == Doubt.NOT_ALONE ? turns.writeLock() : turns.readLock();
         turn.lockInterruptibly();
         long unansweredBefore = unanswered.get();
         underWay.incrementAndGet();
+        boolean wasAnswering = false;
         IOException failure;
         try {
+            wasAnswering = isLast && doubt != null && answersAProbe();
             Answer answer = send(request, entry.stream());
             doubts.remove(entry.stream());
             return answer;
@@ -86,12 +91,30 @@ final class WebService implements AutoCloseable {
                 + (failure instanceof SocketTimeoutException
                         ? " within " + limit.toSeconds() + " s (--handler-timeout)"
                         : ": " + ServiceConnection.cause(failure));
-        if (!isAlone && entry.attempt() >= attempts && hasHitOthers(unansweredBefore)) {
+        if (!isLast) {
+            doubts.put(entry.stream(), Doubt.UNANSWERED);
+            throw new Unhandled(why, failure);
+        }
+        if (doubt != Doubt.NOT_ALONE && hasHitOthers(unansweredBefore)) {
             doubts.put(entry.stream(), Doubt.NOT_ALONE);
             throw new HandlerUnavailableException("no answer from " + url.authority() + " to several requests");
         }
+        if (!wasAnswering) {
+            doubts.putIfAbsent(entry.stream(), Doubt.UNANSWERED);
+            throw new HandlerUnavailableException(why, failure);
+        }
         doubts.remove(entry.stream());
         throw new Unhandled(why, failure);
+    }
+
+    /** Any status will do. The method OPTIONS changes nothing. */
+    private boolean answersAProbe() {
+        try (ServiceConnection connection = ServiceConnection.open(url, tls, limit)) {
+            connection.send(url.request("OPTIONS"), limit.compareTo(MAX_PROBE) < 0 ? limit : MAX_PROBE);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     private boolean hasHitOthers(long unansweredBefore) throws InterruptedException {
@@ -103,8 +126,9 @@ final class WebService implements AutoCloseable {
 
     private Answer send(ClassicHttpRequest request, String stream) throws IOException {
         ServiceConnection reused = doubts.containsKey(stream) ? null : idle.pollFirst();
-        if (reused != null && !reused.isSilent()) {
+        if (reused != null && !reused.isFit()) {
             reused.close();
+            closeIdle(); // the others are older
         } else if (reused != null) {
             try {
                 Answer answer = send(request, reused);
@@ -112,12 +136,14 @@ final class WebService implements AutoCloseable {
                     return answer;
                 }
             } catch (IOException e) {
-                if (e instanceof SocketTimeoutException
-                        || reused.hasHeard()
-                        || Thread.currentThread().isInterrupted()) {
+                if (e instanceof SocketTimeoutException) {
+                    closeIdle(); // they may be lost in the same way
                     throw e;
                 }
-                doubts.put(stream, Doubt.REUSED_CONNECTION); // if the service is gone now, this entry may be the cause
+                if (reused.hasHeard() || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                doubts.put(stream, Doubt.UNANSWERED); // if the service is gone now, this entry may be the cause
             }
         }
         ServiceConnection fresh = ServiceConnection.open(url, tls, limit);
@@ -140,8 +166,14 @@ final class WebService implements AutoCloseable {
         }
     }
 
+    private void closeIdle() {
+        for (ServiceConnection next = idle.pollLast(); next != null; next = idle.pollLast()) {
+            next.close();
+        }
+    }
+
     @Override
     public void close() {
-        idle.forEach(ServiceConnection::close);
+        closeIdle();
     }
 }

@@ -12,6 +12,7 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
+import io.replicatedlog.client.consumer.RetryAfter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.GZIPOutputStream;
+import javax.net.ssl.ExtendedSSLSession;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
+import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -192,7 +200,7 @@ class ReceiversTest {
         post.handle(new Entry("a"));
         post.handle(new Entry("b"));
 
-        assertThatThrownBy(() -> post.handle(new Entry("crash"))).isInstanceOf(Unhandled.class);
+        assertThatThrownBy(() -> post.handle(new Entry("crash"))).hasMessageContaining("no complete answer");
         assertThat(bodies).containsExactly("a", "b", "b", "crash", "crash");
     }
 
@@ -295,27 +303,139 @@ class ReceiversTest {
         assertThat(bodies).hasSize(1);
     }
 
-    @Test
-    void shouldPauseAsTheServiceAsksUntilTheCommandStops() {
+    @ParameterizedTest
+    @CsvSource({"429, 1, 1", "500, 20, 20", "503, 'Fri, 31 Dec 2100 23:59:59 GMT', 3600", "503, soon, 0"})
+    void shouldPassOnThePauseThatTheServiceAsksFor(int status, String header, long seconds) {
         EntryPost post = post(LONG, exchange -> {
-            exchange.getResponseHeaders()
-                    .add("Retry-After", bodies.size() == 1 ? "1" : "Fri, 31 Dec 2100 23:59:59 GMT");
-            exchange.sendResponseHeaders(429, -1);
+            exchange.getResponseHeaders().add("Retry-After", header);
+            exchange.sendResponseHeaders(status, -1);
         });
-        long startNs = System.nanoTime();
 
-        assertThatThrownBy(() -> post.handle(new Entry("a"))).hasMessageContaining("pause of 1 s");
-        assertThatThrownBy(() -> post.handle(new Entry("a"))).hasMessageContaining("pause of 3600 s");
-        assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThan(SHORT);
-        post.stopWaiting();
-        assertThatThrownBy(() -> post.handle(new Entry("a"))).hasMessage("the command stops");
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .isInstanceOfSatisfying(
+                        RetryAfter.class,
+                        asked -> assertThat(asked.retryAfter()).hasSeconds(seconds));
     }
 
     @Test
-    void shouldLimitAnAnswerThatNeverEnds() {
-        EntryPost post = post(SHORT, exchange -> exchange.sendResponseHeaders(200, 10));
+    void shouldLimitTheWaitForAStatus() {
+        EntryPost post = post(SHORT, exchange -> {});
 
         assertThatThrownBy(() -> post.handle(new Entry("a"))).hasMessageContaining("within 1 s");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeAStatus200WhoseBodyBreaksOffOrNeverEnds(boolean breaksOff) throws Exception {
+        EntryPost post = post(SHORT, exchange -> {
+            exchange.sendResponseHeaders(200, 10);
+            exchange.getResponseBody().flush();
+            if (breaksOff) {
+                exchange.close();
+            }
+        });
+
+        post.handle(new Entry("a"));
+        post.handle(new Entry("b"));
+
+        assertThat(bodies).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gzip, Größe fehlt", "deflate, Größe fehlt", "br, (a body in an encoding that consume cannot read)"})
+    void shouldReadACompressedError(String encoding, String text) {
+        EntryPost post = post(LONG, exchange -> {
+            exchange.getResponseHeaders().add("Content-Encoding", encoding);
+            exchange.sendResponseHeaders(422, 0);
+            OutputStream sent = exchange.getResponseBody();
+            try (OutputStream body =
+                    "gzip".equals(encoding) ? new GZIPOutputStream(sent) : new DeflaterOutputStream(sent)) {
+                body.write("Größe fehlt".getBytes(UTF_8));
+            }
+        });
+
+        assertThatThrownBy(() -> post.handle(new Entry("a")))
+                .hasMessage("the service answered with status 422: " + text);
+    }
+
+    @Test
+    void shouldCountTheLastAttemptOnlyIfTheServiceAnswersAProbe() {
+        EntryPost post = post(LONG, HttpExchange::close);
+
+        assertThatThrownBy(() -> post.handle(new Entry("crash"))).isInstanceOf(HandlerUnavailableException.class);
+        assertThatThrownBy(() -> post.handle(new Entry("crash"))).isInstanceOf(Unhandled.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void shouldWaitForAPortThatAnswersNothing(String scheme) throws Exception {
+        boolean isSecure = "https".equals(scheme);
+        try (RawService raw = new RawService(isSecure, folder, socket -> {
+                    if (socket instanceof SSLSocket secure) {
+                        secure.setNeedClientAuth(true); // with TLS 1.3, the client's handshake still succeeds
+                        secure.startHandshake();
+                    }
+                });
+                EntryPost post = raw.post(limits(LONG))) {
+            for (int i = 0; i < 3; i++) {
+                assertThatThrownBy(() -> post.handle(new Entry("a"))).isInstanceOf(HandlerUnavailableException.class);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReadAnAnswerThatComesBeforeTheRequestIsRead(boolean isSecure) throws Exception {
+        try (RawService raw = new RawService(isSecure, folder, socket -> RawService.answer(socket, 503));
+                EntryPost post = raw.post(limits(LONG))) {
+            assertThatThrownBy(() -> post.handle(new Entry("x".repeat(16 << 20))))
+                    .hasMessage("the service answered with status 503");
+        }
+    }
+
+    @Test
+    void shouldSendANameWithoutADotInTheHandshake() throws Exception {
+        List<SNIServerName> names = new CopyOnWriteArrayList<>();
+        try (RawService raw = new RawService(true, folder, socket -> {
+                    names.addAll(((ExtendedSSLSession) ((SSLSocket) socket).getSession()).getRequestedServerNames());
+                    RawService.answer(socket, 200);
+                });
+                EntryPost post = raw.post(limits(LONG))) {
+            post.handle(new Entry(""));
+        }
+
+        assertThat(names).containsExactly(new SNIHostName("localhost"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> ServiceUrl.parse("https://billing_api"))
+                .withMessageContaining("underscore");
+    }
+
+    /** The service answers once on each connection, as if a load balancer had then forgotten that connection. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeANewConnectionAfterIdleTimeOrATimeOut(boolean isIdle) throws Exception {
+        Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
+        CountDownLatch all = new CountDownLatch(3);
+        EntryPost post = post(SHORT.multipliedBy(3), exchange -> {
+            all.countDown();
+            await().until(() -> all.getCount() == 0);
+            if (connections.add(exchange.getRemoteAddress())) {
+                answer(exchange, 200, "ok");
+            }
+        });
+        threads.invokeAll(Collections.nCopies(3, () -> {
+            post.handle(new Entry("opens a connection"));
+            return null;
+        }));
+        if (isIdle) {
+            await().pollDelay(Duration.ofMillis(2_100)).until(() -> true);
+        } else {
+            assertThatThrownBy(() -> post.handle(new Entry("a"))).isInstanceOf(HandlerUnavailableException.class);
+        }
+
+        post.handle(new Entry("of another stream", "order-18", "", 8, 1_000, "log", 0, 1));
+
+        assertThat(connections).hasSize(4);
     }
 
     @ParameterizedTest
@@ -392,6 +512,10 @@ class ReceiversTest {
 
     private EntryPost post(Duration limit, HttpHandler answer) {
         service.createContext("/", exchange -> {
+            if ("OPTIONS".equals(exchange.getRequestMethod())) {
+                exchange.sendResponseHeaders(405, -1);
+                return;
+            }
             headers.add(exchange.getRequestHeaders());
             bodies.add(new String(exchange.getRequestBody().readAllBytes(), UTF_8));
             answer.handle(exchange);

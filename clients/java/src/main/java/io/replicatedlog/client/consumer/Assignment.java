@@ -3,7 +3,7 @@ package io.replicatedlog.client.consumer;
 import java.util.regex.Pattern;
 
 /**
- * The name of a consumer, and what it reads. The server's metrics and the console select entries by the same rule.
+ * The name of a consumer, and what it reads. The server selects unread entries by the same rule.
  *
  * @param streams the name of a stream, or a prefix and an asterisk
  */

@@ -24,11 +24,19 @@ final class Attempt implements Delivery {
     /** The size of the message and of the sealed output. */
     long characters;
 
+    /** The last time at which the log had the entry unerased. */
+    long seenMs = Alarm.LONG_AGO;
+
+    /** Set if the attempt began during an outage. */
+    boolean isProbe;
+
     enum State {
         OPEN,
         ACKNOWLEDGED,
         /** The last permitted attempt has failed; the output is the record of that. */
         GIVEN_UP,
+        /** The entry is erased, or an operator has set it aside. */
+        SKIPPED,
         /** The result no longer counts. */
         VOID
     }
@@ -41,12 +49,13 @@ final class Attempt implements Delivery {
      * @param atMs the earliest time of the next attempt
      * @param why describes the last failure
      * @param outages how often the handler was unavailable since that failure
+     * @param successes of the consumer, at the first of those outages
      */
-    record Retry(int failures, long atMs, String why, int outages) {
+    record Retry(int failures, long atMs, String why, int outages, long successes) {
         static final Retry NONE = new Retry(0, Long.MIN_VALUE, "");
 
         Retry(int failures, long atMs, String why) {
-            this(failures, atMs, why, 0);
+            this(failures, atMs, why, 0, 0);
         }
     }
 
@@ -69,7 +78,9 @@ final class Attempt implements Delivery {
 
     /** Returns a new attempt at the same entry. */
     Attempt again(Retry next) {
-        return new Attempt(entry, place, generation, next);
+        Attempt again = new Attempt(entry, place, generation, next);
+        again.seenMs = seenMs;
+        return again;
     }
 
     Retry retry() {
@@ -91,6 +102,11 @@ final class Attempt implements Delivery {
         for (Output one : output) {
             characters += one.message().length();
         }
+    }
+
+    synchronized void dropOutput() {
+        output = List.of();
+        seal();
     }
 
     /** Replaces the output with the record of a failure. */

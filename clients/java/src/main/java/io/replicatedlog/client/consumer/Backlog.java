@@ -4,19 +4,21 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import io.replicatedlog.client.consumer.Attempt.Retry;
 import io.replicatedlog.client.consumer.Attempt.State;
+import io.replicatedlog.client.consumer.StoredPosition.Failing;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
- * The entries that an instance has read and still needs. In the order of the log they are {@link #unsaved}, then
- * {@link #open}, then {@link #waiting}. Decides which entry the handler receives next, and which position may be stored.
- *
- * <p>With {@link ConsumerOptions#parallel}, the open entries are a window, and {@link Lanes} has those of them that are unhandled.
+ * The entries that an instance has read and still needs: first the {@link #unsaved} ones, then those of its {@link Window}. Decides
+ * what follows from the result of an attempt, and which position may be stored.
  *
  * <p>In a retry, the backlog reads {@code failed:NAME}, and all its offsets are those of the records there.
  *
@@ -29,11 +31,6 @@ final class Backlog {
 
     private static final long MAX_WAITING_CHARACTERS = 4 << 20;
 
-    /** Delivery pauses at either limit. */
-    private static final int MAX_UNSAVED_ENTRIES = 10_000;
-
-    private static final long MAX_DELIVERED_CHARACTERS = 8 << 20;
-
     /** The output of several entries shares an append up to these limits, which are within the defaults of the log. */
     private static final int MAX_APPEND_MESSAGES = 2_000;
 
@@ -42,22 +39,21 @@ final class Backlog {
     private static final long FIRST_RETRY_MS = 1_000;
     private static final long LAST_RETRY_MS = 60_000;
 
-    /** The waits for a handler that is unavailable. */
-    private static final long FIRST_PROBE_MS = 250;
-
-    private static final long LAST_PROBE_MS = 5_000;
-
     /** The most entries that are delivered alone after one take-over. Each one costs an append. */
     static final int MAX_SUSPECTS = 1_000;
 
     private static final String FATAL = "the instance ended or fell silent while it handled the entry";
 
+    final Freshness freshness = new Freshness();
+
     private final Assignment assignment;
     private final ConsumerOptions options;
     private final long generation;
 
-    /** The end of a retry; 0 for the consumer's own streams. */
-    private final long retryUntil;
+    /** Asks for nothing unless this is the backlog of a retry. */
+    private final RetryPlan plan;
+
+    private final Window window;
 
     /** The records of a retry that the stored position has not passed. */
     private final Deque<Long> records = new ArrayDeque<>();
@@ -65,16 +61,12 @@ final class Backlog {
     /** The acknowledged prefix, from its first entry with output that the log has not stored. */
     private final Deque<Attempt> unsaved = new ArrayDeque<>();
 
-    /** By their place, the entries from the first unacknowledged one to the last delivered one. */
-    private final NavigableMap<Long, Attempt> open = new TreeMap<>();
+    /** By their place, the unacknowledged entries that have failed, or that the handler was unavailable for. */
+    private final NavigableMap<Long, Trouble> troubles = new TreeMap<>();
 
-    /** Empty unless the consumer is parallel. */
-    private final Lanes lanes = new Lanes();
+    /** The entries that an operator has set aside. */
+    private Set<Long> aside = Set.of();
 
-    private final Deque<Attempt> waiting = new ArrayDeque<>();
-
-    private long waitingCharacters;
-    private long deliveredCharacters;
     private boolean isFull;
 
     /** The feed continues here. */
@@ -92,19 +84,10 @@ final class Backlog {
     private int suspects;
 
     /** The entries that were set aside since the last acknowledged one. */
-    private long failedInARow;
+    private int failedInARow;
 
-    private Outage outage = Outage.NONE;
-
-    /**
-     * A time in which the handler is unavailable. One entry at a time then probes the handler.
-     *
-     * @param why empty for no outage
-     * @param atMs the earliest time of the next probe
-     */
-    record Outage(String why, long atMs, int probes) {
-        static final Outage NONE = new Outage("", Long.MIN_VALUE, 0);
-    }
+    /** A failing entry, and its last error. */
+    record Trouble(Failing entry, String error) {}
 
     /**
      * What one append can store.
@@ -114,11 +97,12 @@ final class Backlog {
      */
     record Batch(long next, List<Output> output, boolean isAll, int failed) {}
 
-    Backlog(Assignment assignment, ConsumerOptions options, long generation, long from, long retryUntil) {
-        this.retryUntil = retryUntil;
+    Backlog(Assignment assignment, ConsumerOptions options, long generation, long from, RetryPlan plan) {
         this.assignment = assignment;
         this.options = options;
         this.generation = generation;
+        this.plan = plan;
+        this.window = Window.of(options);
         this.readEnd = from;
         this.handledEnd = from;
     }
@@ -127,12 +111,17 @@ final class Backlog {
         return generation;
     }
 
-    long retryUntil() {
-        return retryUntil;
+    RetryPlan plan() {
+        return plan;
     }
 
     boolean isRetry() {
-        return retryUntil > 0;
+        return plan.isAsked();
+    }
+
+    /** Returns the streams that this backlog reads. */
+    String streams() {
+        return isRetry() ? assignment.failedStream() : assignment.streams();
     }
 
     /** Returns the number of records of a retry that a position at this offset passes. */
@@ -140,13 +129,18 @@ final class Backlog {
         return records.stream().takeWhile(offset -> offset < next).count();
     }
 
-    long failedInARow() {
+    int failedInARow() {
         return failedInARow;
+    }
+
+    /** Continues the count of the previous owner. */
+    void continueRow(int entries) {
+        failedInARow = entries;
     }
 
     /** Returns the time at which the first unacknowledged entry was appended; long ago if there is none. */
     long unreadTimestamp() {
-        return hasUnacknowledged() ? firstUnacknowledged().timestamp() : Long.MIN_VALUE;
+        return hasUnacknowledged() ? window.first().timestamp() : Long.MIN_VALUE;
     }
 
     long readEnd() {
@@ -159,8 +153,7 @@ final class Backlog {
 
     /** Returns the offset below which all entries are acknowledged. */
     long position() {
-        Attempt first = firstUnacknowledged();
-        return first == null ? readEnd : first.place();
+        return hasUnacknowledged() ? window.first().place() : readEnd;
     }
 
     /** Returns the offset below which all entries are acknowledged, and their output is stored. */
@@ -168,38 +161,18 @@ final class Backlog {
         return unsaved.isEmpty() ? position() : unsaved.getFirst().place();
     }
 
-    private Attempt firstUnacknowledged() {
-        return open.isEmpty() ? waiting.peekFirst() : firstOpen();
-    }
-
-    private Attempt firstOpen() {
-        return open.firstEntry().getValue();
-    }
-
     boolean hasUnacknowledged() {
-        return firstUnacknowledged() != null;
+        return window.first() != null;
     }
 
     /** Returns whether the result of a delivered entry is pending. */
     boolean hasOpen() {
-        return options.isParallel() ? lanes.running() > 0 : !open.isEmpty();
+        return window.hasRunning();
     }
 
-    Outage outage() {
-        return outage;
-    }
-
-    /** Returns the time at which the entry of a failed attempt is repeated; long ago if it is not. */
-    long repeatedAtMs(Attempt failed) {
-        Attempt next = options.isParallel() ? open.get(failed.place()) : waiting.peekFirst();
-        return next == null || next.place() != failed.place()
-                ? Long.MIN_VALUE
-                : next.retry().atMs();
-    }
-
-    /** Returns the time at which the wait of a failed entry ends. */
-    long retryDueMs(long nowMs) {
-        return options.isParallel() ? lanes.nextDueMs(nowMs) : retry().atMs();
+    /** Returns why the handler is unavailable; empty if it is not. */
+    String outage() {
+        return window.outage.why();
     }
 
     boolean hasOutput() {
@@ -208,74 +181,136 @@ final class Backlog {
 
     /** Returns the failures of the first unacknowledged entry. */
     Retry retry() {
-        Attempt first = firstUnacknowledged();
-        return first == null ? Retry.NONE : first.retry();
+        return hasUnacknowledged() ? window.first().retry() : Retry.NONE;
     }
 
-    boolean hasRoom() {
+    /** Returns the failing entries, the oldest first. An entry that only shares the present outage is none. */
+    Stream<Trouble> troubles() {
+        return troubles.values().stream()
+                .filter(one -> one.entry().attempts() > 0 || !one.error().equals(outage()));
+    }
+
+    boolean hasTroubles() {
+        return !troubles.isEmpty();
+    }
+
+    // --- reading
+
+    boolean hasRoom(long nowMs) {
         int share = isFull ? 2 : 1;
-        isFull = waiting.size() >= MAX_WAITING_ENTRIES / share || waitingCharacters >= MAX_WAITING_CHARACTERS / share;
+        isFull = window.waiting.size() >= MAX_WAITING_ENTRIES / share
+                || window.waitingCharacters >= MAX_WAITING_CHARACTERS / share;
+        freshness.noteFeed(isFull, nowMs);
         return !isFull;
     }
 
     /** @param toHandle the entry that the event brings, or that a record names; {@code null} for none */
-    void add(FeedEvent event, FeedEvent.Entry toHandle) {
-        long end = isRetry() ? retryUntil : Long.MAX_VALUE;
-        if (event instanceof FeedEvent.Entry entry && entry.offset() >= readEnd && entry.offset() < end) {
+    void add(FeedEvent event, FeedEvent.Entry toHandle, long nowMs) {
+        boolean isPassed = event instanceof FeedEvent.Trimmed;
+        if (event instanceof FeedEvent.Entry entry
+                && entry.offset() >= readEnd
+                && (!isRetry() || plan.wants(entry.offset()))) {
             if (isRetry()) {
                 records.add(entry.offset());
             }
-            if (toHandle != null && !assignment.skips(toHandle.stream())) {
+            isPassed = aside.contains(entry.offset());
+            if (toHandle != null && !assignment.skips(toHandle.stream()) && !isPassed) {
                 // A handler may ignore offsets that are not above all others of their generation.
-                waiting.add(
-                        new Attempt(toHandle, entry.offset(), isRetry() ? -entry.offset() : generation, Retry.NONE));
-                waitingCharacters += toHandle.message().length();
+                Attempt attempt =
+                        new Attempt(toHandle, entry.offset(), isRetry() ? -entry.offset() : generation, Retry.NONE);
+                attempt.seenMs = freshness.seenMs(entry.offset(), nowMs);
+                window.add(attempt);
             }
         }
-        readEnd = Math.max(readEnd, Math.min(end, event.bookmark().offset()));
-        if (event instanceof FeedEvent.Trimmed && !hasUnacknowledged()) {
+        readEnd = Math.max(
+                readEnd,
+                Math.min(
+                        isRetry() ? plan.until() : Long.MAX_VALUE,
+                        event.bookmark().offset()));
+        if (isPassed && !hasUnacknowledged()) {
             handledEnd = readEnd; // stored, so that the next owner does not report the same loss
         }
     }
 
-    boolean canTake(long nowMs) {
-        if (outage != Outage.NONE && (hasOpen() || nowMs < outage.atMs())) {
-            return false;
-        }
-        return options.isParallel() ? canTakeFromLanes(nowMs) : canTakeNext(nowMs);
+    /** Returns how many entries the backlog has from an entry on, up to a limit. */
+    int countFrom(Attempt first, int most) {
+        return (int) window.from(first.place()).limit(most).count();
     }
 
-    private boolean canOpen() {
-        return !waiting.isEmpty()
-                && open.size() < options.maxUnacknowledged()
-                && (open.isEmpty() || attemptsIfFatal() == 0)
-                && unsaved.size() < MAX_UNSAVED_ENTRIES
-                && deliveredCharacters < MAX_DELIVERED_CHARACTERS;
+    /**
+     * Applies a page that was read again from a place on.
+     *
+     * @return the entries that are skipped, because they are erased
+     */
+    List<Attempt> checked(long from, Surroundings.Reread page, long nowMs) {
+        List<Attempt> found = window.from(from)
+                .takeWhile(attempt -> attempt.place() < page.end())
+                .filter(attempt -> attempt.state == State.OPEN && !window.isRunning(attempt))
+                .toList();
+        found.forEach(attempt -> attempt.seenMs = nowMs);
+        List<Attempt> erased = found.stream()
+                .filter(attempt -> page.isErased().test(attempt.place()))
+                .toList();
+        erased.forEach(this::skip);
+        return erased;
     }
 
-    /** Widens the window only as far as it must. If output fills the memory, only the entry that holds the position up may begin. */
-    private boolean canTakeFromLanes(long nowMs) {
-        if (lanes.running() >= options.parallel()) {
-            return false;
+    /**
+     * Passes the entries that an operator has set aside. The log has their records already. An acknowledged entry keeps its output.
+     *
+     * @return those for which the handler runs; the caller must {@link #free} each one
+     */
+    List<Attempt> setAside(NavigableSet<Long> offsets) {
+        boolean isNew = !aside.containsAll(offsets);
+        aside = offsets;
+        if (!isNew) {
+            return List.of();
         }
-        while (lanes.next(nowMs) == null && canOpen()) {
-            lanes.add(openNext());
-        }
-        Attempt next = lanes.next(nowMs);
-        return next != null
-                && (deliveredCharacters < 2 * MAX_DELIVERED_CHARACTERS || next == firstOpen() && unsaved.isEmpty());
+        List<Attempt> found = Stream.concat(unsaved.stream(), window.from(offsets.first()))
+                .filter(attempt -> offsets.contains(attempt.place()))
+                .filter(attempt -> attempt.state == State.OPEN || attempt.state == State.GIVEN_UP)
+                .toList();
+        List<Attempt> running = found.stream().filter(window::isRunning).toList();
+        found.forEach(this::skip);
+        return running;
     }
 
-    /** An entry that has failed is delivered alone, and after its wait. */
-    private boolean canTakeNext(long nowMs) {
-        if (!canOpen()) {
-            return false;
+    /** Lets the stream of a skipped attempt continue. */
+    void free(Attempt attempt) {
+        window.end(attempt);
+    }
+
+    private void skip(Attempt attempt) {
+        troubles.remove(attempt.place());
+        if (attempt.retry().outages() > 0) {
+            window.outage.end(); // the next entry tells whether it lasts
         }
-        Attempt next = waiting.getFirst();
-        if (open.isEmpty()) {
-            return nowMs >= next.retry().atMs();
+        if (attempt.state == State.OPEN && window.removeWaiting(attempt)) {
+            handledEnd = position() > attempt.place() ? Math.max(handledEnd, attempt.place() + 1) : handledEnd;
+            return;
         }
-        return next.attempt() == 1 && firstOpen().attempt() == 1;
+        window.withdraw(attempt);
+        window.resize(attempt, attempt::dropOutput);
+        attempt.state = State.SKIPPED;
+        advanceWindow();
+    }
+
+    // --- attempts
+
+    /** Returns the entry that may begin; {@code null} for none. */
+    Attempt next(long nowMs) {
+        return window.next(nowMs, new Window.Room(attemptsIfFatal() > 0, unsaved.size()));
+    }
+
+    /** @param next the result of {@link #next} */
+    void begin(Attempt next) {
+        next.isProbe = window.outage.isOn();
+        window.begin(next);
+        freshness.noteDelivery();
+    }
+
+    void setAlarm(Alarm alarm) {
+        window.setAlarm(alarm);
     }
 
     /**
@@ -287,191 +322,150 @@ final class Backlog {
      * @return as for {@link #fail}; empty unless the entry is set aside
      */
     Optional<String> suspect(long end, int attempts) {
-        if (waiting.isEmpty() || !open.isEmpty() || waiting.getFirst().place() >= end) {
+        if (window.waiting.isEmpty() || !window.open.isEmpty() || position() >= end) {
             return Optional.empty();
         }
         suspectEnd = end;
         suspects = MAX_SUSPECTS;
         int failures = Math.min(Math.max(1, attempts), options.attempts() - 1);
-        Attempt first = waiting.remove();
-        waiting.addFirst(
+        Attempt first = window.waiting.remove();
+        window.waiting.addFirst(
                 first.again(new Retry(failures, Long.MIN_VALUE, "an attempt at " + first + " failed: " + FATAL)));
         if (attempts < options.attempts()) {
+            if (attempts > 0) {
+                noteTrouble(first, attempts, FATAL);
+            }
             return Optional.empty();
         }
         suspects =
                 options.isParallel() ? 0 : suspects; // the entry is found, and suspects cost a parallel consumer much
-        return fail(openNext(), FATAL, 0);
+        return Optional.of(retryOrGiveUp(window.openNext(), FATAL, 0, 0));
     }
 
     /** Returns the attempts that the first unacknowledged entry has used if it ends this instance; 0 unless it is a suspect. */
     int attemptsIfFatal() {
-        Attempt first = firstUnacknowledged();
         // A suspect that ends this instance has ended the previous one, too.
-        return first != null && suspects > 0 && first.place() < suspectEnd ? Math.max(2, first.attempt()) : 0;
-    }
-
-    /** Must follow {@link #canTake}. */
-    Attempt take(long nowMs) {
-        if (!options.isParallel()) {
-            return openNext();
-        }
-        Attempt next = lanes.next(nowMs);
-        lanes.begin(next);
-        return next;
-    }
-
-    private Attempt openNext() {
-        Attempt next = waiting.remove();
-        waitingCharacters -= next.characters;
-        deliveredCharacters += next.characters;
-        open.put(next.place(), next);
-        return next;
+        return suspects > 0 && hasUnacknowledged() && position() < suspectEnd
+                ? Math.max(2, window.first().attempt())
+                : 0;
     }
 
     /** Notes that the handler is done with an attempt. @return false if its result no longer counts */
     private boolean end(Attempt attempt) {
-        if (options.isParallel()) {
-            lanes.end(attempt);
-        }
+        window.end(attempt);
         return attempt.state == State.OPEN;
     }
 
     void acknowledge(Attempt attempt) {
         if (end(attempt)) {
-            outage = Outage.NONE;
-            deliveredCharacters -= attempt.characters;
-            attempt.seal();
+            window.outage.noteSuccess();
+            window.resize(attempt, attempt::seal);
             settle(attempt, State.ACKNOWLEDGED);
         }
     }
 
     private void settle(Attempt attempt, State state) {
         attempt.state = state;
+        if (!troubles.isEmpty()) {
+            troubles.remove(attempt.place());
+        }
         suspects = Math.max(0, suspects - 1);
         failedInARow = state == State.GIVEN_UP ? failedInARow + 1 : 0;
-        deliveredCharacters += attempt.characters;
-        while (!open.isEmpty() && firstOpen().state != State.OPEN) {
-            Attempt first = open.pollFirstEntry().getValue();
+        advanceWindow();
+    }
+
+    private void advanceWindow() {
+        while (!window.open.isEmpty() && window.first().state != State.OPEN) {
+            Attempt first = window.open.pollFirstEntry().getValue();
             handledEnd = first.place() + 1;
             unsaved.add(first);
         }
         saved(0);
     }
 
-    /** @return describes the failure and what follows; empty if the attempt no longer counts */
-    Optional<String> fail(Attempt attempt, String error, long nowMs) {
+    /**
+     * @param askedMs the wait that the handler has asked for
+     * @return describes the failure and what follows; empty if the attempt no longer counts, or is part of an outage
+     */
+    Optional<String> fail(Attempt attempt, String error, long askedMs, long nowMs) {
         if (!end(attempt)) {
             return Optional.empty();
         }
-        outage = Outage.NONE;
-        return Optional.of(retryOrGiveUp(attempt, error, nowMs));
+        if (!isRetry() && failedInARow >= options.pauseAfter()) {
+            String why = failedInARow + " entries in a row were set aside, and the next one fails too";
+            postpone(attempt, why, askedMs, nowMs);
+            noteTrouble(attempt, attempt.retry().failures(), error);
+            return Optional.empty();
+        }
+        window.outage.end();
+        return Optional.of(retryOrGiveUp(attempt, error, askedMs, nowMs));
     }
 
-    private String retryOrGiveUp(Attempt attempt, String error, long nowMs) {
+    /** A retried entry that fails again must not stop the consumer. */
+    private int attempts() {
+        return isRetry() && options.attempts() == Integer.MAX_VALUE ? 1 : options.attempts();
+    }
+
+    private String retryOrGiveUp(Attempt attempt, String error, long askedMs, long nowMs) {
         String why = "attempt " + attempt.attempt() + " at " + attempt + " failed: " + error;
-        if (attempt.attempt() >= options.attempts() && attempt.state != State.GIVEN_UP) {
-            deliveredCharacters -= attempt.characters;
+        if (attempt.attempt() >= attempts() && attempt.state != State.GIVEN_UP) {
             // A further attempt follows only if the log has refused the first record, possibly for its size.
-            attempt.recordFailure(assignment.failedStream(), error, attempt.attempt() == options.attempts());
+            window.resize(
+                    attempt,
+                    () -> attempt.recordFailure(assignment.failedStream(), error, attempt.attempt() == attempts()));
+            window.pauseUntil(nowMs + askedMs);
             settle(attempt, State.GIVEN_UP);
             return why + "; the entry goes to " + assignment.failedStream();
         }
-        long waitMs = Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(attempt.attempt() - 1, 16));
-        repeat(attempt, new Retry(attempt.attempt(), nowMs + waitMs, why));
+        long waitMs = Math.max(askedMs, Math.min(LAST_RETRY_MS, FIRST_RETRY_MS << Math.min(attempt.attempt() - 1, 16)));
+        noteTrouble(attempt, attempt.attempt(), error);
+        window.repeat(attempt, new Retry(attempt.attempt(), nowMs + waitMs, why));
         return why + "; next attempt in " + waitMs / 1_000 + " s";
+    }
+
+    private void noteTrouble(Attempt attempt, int failures, String error) {
+        troubles.put(
+                attempt.place(),
+                new Trouble(new Failing(attempt.offset(), failures, isRetry() ? attempt.place() : 0), error));
     }
 
     /** Takes an attempt back without counting it. */
     void excuse(Attempt attempt, long nowMs) {
         if (end(attempt)) {
             Retry before = attempt.retry();
-            repeat(attempt, new Retry(before.failures(), nowMs + FIRST_RETRY_MS, before.why()));
+            window.repeat(attempt, new Retry(before.failures(), nowMs + FIRST_RETRY_MS, before.why()));
         }
     }
 
-    /**
-     * Takes an attempt back without counting it, and waits for the handler. In parallel, the entry waits longer than the others. So
-     * another stream gets the next probe, in case the handler is unavailable for only one.
-     *
-     * @return false if the attempt no longer counts
-     */
-    boolean await(Attempt attempt, String why, long nowMs) {
-        if (!end(attempt)) {
-            return false;
-        }
-        outage = nowMs < outage.atMs() // the attempt began before the outage was known
-                ? outage
-                : new Outage(why, nowMs + probeWaitMs(outage.probes()), outage.probes() + 1);
-        Retry before = attempt.retry();
-        long atMs = options.isParallel() ? nowMs + 2 * probeWaitMs(before.outages()) : outage.atMs();
-        repeat(attempt, new Retry(before.failures(), atMs, before.why(), before.outages() + 1));
-        return true;
-    }
-
-    private static long probeWaitMs(int probes) {
-        return Math.min(LAST_PROBE_MS, FIRST_PROBE_MS << Math.min(probes, 16));
-    }
-
-    /** The later entries that have begun are repeated too; in parallel, only those of the same stream. */
-    private void repeat(Attempt attempt, Retry retry) {
-        if (!options.isParallel()) {
-            while (open.lastKey() > attempt.place()) {
-                putBack(open.lastEntry().getValue().retry());
+    /** Takes an attempt back without counting it, and waits for the handler. */
+    void await(Attempt attempt, String why, long askedMs, long nowMs) {
+        if (end(attempt)) {
+            postpone(attempt, why, askedMs, nowMs);
+            if (attempt.retry().failures() == 0) {
+                noteTrouble(attempt, 0, why);
             }
-            putBack(retry);
-        } else if (attempt.state == State.OPEN) {
-            lanes.repeat(reopen(attempt, retry));
-        } else { // the log has refused its output
-            List<Attempt> ofStream = open.tailMap(attempt.place()).values().stream()
-                    .filter(later -> later.stream().equals(attempt.stream()))
-                    .toList();
-            lanes.replace(
-                    attempt.stream(),
-                    ofStream.stream()
-                            .map(later -> reopen(later, later == attempt ? retry : later.retry()))
-                            .toList());
         }
     }
 
-    /** Replaces an open attempt with a new one. */
-    private Attempt reopen(Attempt attempt, Retry retry) {
-        Attempt again = attempt.again(retry);
-        attempt.state = State.VOID;
-        deliveredCharacters += again.characters - attempt.characters;
-        open.put(again.place(), again);
-        return again;
+    private void postpone(Attempt attempt, String why, long askedMs, long nowMs) {
+        window.outage.noteRefusal(attempt, why, askedMs, nowMs);
+        Retry before = attempt.retry();
+        window.repeat(
+                attempt,
+                new Retry(
+                        before.failures(),
+                        Math.max(nowMs + askedMs, window.repeatAtMs(attempt, nowMs)),
+                        before.why(),
+                        before.outages() + 1,
+                        before.outages() == 0 ? window.outage.successes() : before.successes()));
     }
 
-    /** Forgets an entry that waits for its next attempt. @return false if the entry is not the next one to deliver */
-    boolean skip(FeedEvent.Entry entry) {
-        Optional<Attempt> inLane =
-                lanes.first(entry.stream()).filter(first -> first.entry().equals(entry));
-        if (inLane.isPresent()) {
-            lanes.removeFirst(entry.stream());
-            acknowledge(inLane.get());
-            return true;
-        }
-        if (waiting.isEmpty() || !waiting.getFirst().entry().equals(entry)) {
-            return false;
-        }
-        Attempt skipped = waiting.remove();
-        outage = Outage.NONE;
-        waitingCharacters -= skipped.characters;
-        if (open.isEmpty()) {
-            handledEnd = skipped.place() + 1;
-        }
-        return true;
+    /** Ignores the results of all attempts that are under way. */
+    void abandon() {
+        window.abandon();
     }
 
-    /** Makes the last open entry wait again. */
-    private void putBack(Retry retry) {
-        Attempt last = open.pollLastEntry().getValue();
-        last.state = State.VOID;
-        deliveredCharacters -= last.characters;
-        waiting.addFirst(last.again(retry));
-        waitingCharacters += last.message().length();
-    }
+    // --- output
 
     /** Returns the highest position that one append can store together with all output below it. */
     Batch batch() {
@@ -502,7 +496,7 @@ final class Backlog {
         while (!unsaved.isEmpty()
                 && (unsaved.getFirst().place() < next
                         || unsaved.getFirst().output().isEmpty())) {
-            deliveredCharacters -= unsaved.remove().characters;
+            window.deliveredCharacters -= unsaved.remove().characters;
         }
     }
 
@@ -517,14 +511,13 @@ final class Backlog {
             separateEnd = batch.next();
             return Optional.empty();
         }
-        unsaved.forEach(attempt -> open.put(attempt.place(), attempt));
+        unsaved.forEach(attempt -> window.open.put(attempt.place(), attempt));
         unsaved.clear();
         handledEnd = first.place();
-        return Optional.of(retryOrGiveUp(first, "the log refuses its output: " + error, nowMs));
-    }
-
-    /** Ignores the results of all attempts that are under way. */
-    void abandon() {
-        open.values().forEach(attempt -> attempt.state = State.VOID);
+        if (aside.contains(first.place())) {
+            skip(first);
+            return Optional.empty();
+        }
+        return Optional.of(retryOrGiveUp(first, "the log refuses its output: " + error, 0, nowMs));
     }
 }

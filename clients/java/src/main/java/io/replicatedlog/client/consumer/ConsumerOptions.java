@@ -24,20 +24,31 @@ public final class ConsumerOptions {
     private final int parallel;
     private final boolean isOnDemand;
     private final long closeTimeoutMs;
+    private final int pauseAfter;
+    private final boolean isFromEnd;
 
     /** Creates the default options. */
     public ConsumerOptions() {
-        this(15_000, Integer.MAX_VALUE, 0, 1, false, 10_000);
+        this(15_000, Integer.MAX_VALUE, 0, 1, false, 10_000, Integer.MAX_VALUE, false);
     }
 
     private ConsumerOptions(
-            long leaseMs, int attempts, int maxUnacknowledged, int parallel, boolean isOnDemand, long closeTimeoutMs) {
+            long leaseMs,
+            int attempts,
+            int maxUnacknowledged,
+            int parallel,
+            boolean isOnDemand,
+            long closeTimeoutMs,
+            int pauseAfter,
+            boolean isFromEnd) {
         this.leaseMs = leaseMs;
         this.attempts = attempts;
         this.maxUnacknowledged = maxUnacknowledged;
         this.parallel = parallel;
         this.isOnDemand = isOnDemand;
         this.closeTimeoutMs = closeTimeoutMs;
+        this.pauseAfter = pauseAfter;
+        this.isFromEnd = isFromEnd;
     }
 
     /**
@@ -50,19 +61,35 @@ public final class ConsumerOptions {
         if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(MAX_LEASE) > 0) {
             throw new IllegalArgumentException("Invalid lease " + time + ": expected 1 s to 1 h");
         }
-        return new ConsumerOptions(time.toMillis(), attempts, maxUnacknowledged, parallel, isOnDemand, closeTimeoutMs);
+        return new ConsumerOptions(
+                time.toMillis(),
+                attempts,
+                maxUnacknowledged,
+                parallel,
+                isOnDemand,
+                closeTimeoutMs,
+                pauseAfter,
+                isFromEnd);
     }
 
     /**
      * Sets how often an instance tries an entry. After the last failure the consumer records the entry in the stream
      * {@code failed:NAME}, and continues. An entry that ends the process is set aside, too, but not before it has done so twice.
-     * Failures during a stop do not count, nor does a {@link HandlerUnavailableException}. Default: no limit.
+     * Failures during a stop do not count, nor does a {@link HandlerUnavailableException}. Default: no limit, and one attempt for a
+     * {@linkplain Consumers#retry(String) retried} entry.
      *
      * @throws IllegalArgumentException if the number is less than 1
      */
     public ConsumerOptions attempts(int limit) {
         return new ConsumerOptions(
-                leaseMs, requirePositive("attempts", limit), maxUnacknowledged, parallel, isOnDemand, closeTimeoutMs);
+                leaseMs,
+                requirePositive("attempts", limit),
+                maxUnacknowledged,
+                parallel,
+                isOnDemand,
+                closeTimeoutMs,
+                pauseAfter,
+                isFromEnd);
     }
 
     /**
@@ -74,7 +101,14 @@ public final class ConsumerOptions {
      */
     public ConsumerOptions maxUnacknowledged(int entries) {
         return new ConsumerOptions(
-                leaseMs, attempts, requirePositive("maxUnacknowledged", entries), parallel, isOnDemand, closeTimeoutMs);
+                leaseMs,
+                attempts,
+                requirePositive("maxUnacknowledged", entries),
+                parallel,
+                isOnDemand,
+                closeTimeoutMs,
+                pauseAfter,
+                isFromEnd);
     }
 
     /**
@@ -88,12 +122,14 @@ public final class ConsumerOptions {
         if (streams < 1 || streams > MAX_PARALLEL) {
             throw new IllegalArgumentException("Invalid parallel: expected 1 to " + MAX_PARALLEL + ", not " + streams);
         }
-        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, streams, isOnDemand, closeTimeoutMs);
+        return new ConsumerOptions(
+                leaseMs, attempts, maxUnacknowledged, streams, isOnDemand, closeTimeoutMs, pauseAfter, isFromEnd);
     }
 
     /** Makes the consumer call its handler only as often as {@link LogConsumer#request} has allowed. */
     public ConsumerOptions onDemand() {
-        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, parallel, true, closeTimeoutMs);
+        return new ConsumerOptions(
+                leaseMs, attempts, maxUnacknowledged, parallel, true, closeTimeoutMs, pauseAfter, isFromEnd);
     }
 
     /**
@@ -106,7 +142,32 @@ public final class ConsumerOptions {
         if (limit.isNegative() || limit.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException("Invalid closeTimeout " + limit + ": expected 0 to 1 h");
         }
-        return new ConsumerOptions(leaseMs, attempts, maxUnacknowledged, parallel, isOnDemand, limit.toMillis());
+        return new ConsumerOptions(
+                leaseMs, attempts, maxUnacknowledged, parallel, isOnDemand, limit.toMillis(), pauseAfter, isFromEnd);
+    }
+
+    /**
+     * Sets how many entries in a row the consumer sets aside. It then treats further failures as an outage, until an entry is handled. So
+     * a broken handler stops the consumer, and does not fail every entry. Default: no limit.
+     *
+     * @throws IllegalArgumentException if the number is less than 1
+     */
+    public ConsumerOptions pauseAfter(int entries) {
+        return new ConsumerOptions(
+                leaseMs,
+                attempts,
+                maxUnacknowledged,
+                parallel,
+                isOnDemand,
+                closeTimeoutMs,
+                requirePositive("pauseAfter", entries),
+                isFromEnd);
+    }
+
+    /** Makes a consumer without a position begin at the end of the log, not at its start. A stored position always counts. */
+    public ConsumerOptions fromEnd() {
+        return new ConsumerOptions(
+                leaseMs, attempts, maxUnacknowledged, parallel, isOnDemand, closeTimeoutMs, pauseAfter, true);
     }
 
     private static int requirePositive(String option, int value) {
@@ -138,6 +199,14 @@ public final class ConsumerOptions {
 
     boolean isOnDemand() {
         return isOnDemand;
+    }
+
+    int pauseAfter() {
+        return pauseAfter;
+    }
+
+    boolean isFromEnd() {
+        return isFromEnd;
     }
 
     long closeTimeoutMs() {

@@ -1,5 +1,7 @@
 package io.replicatedlog.client.consumer;
 
+import static io.replicatedlog.client.consumer.Alarm.LONG_AGO;
+import static io.replicatedlog.client.consumer.Alarm.NEVER;
 import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.SEVERE;
 import static java.util.logging.Level.WARNING;
@@ -9,17 +11,13 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.consumer.Attempt.State;
 import io.replicatedlog.client.consumer.Backlog.Batch;
+import io.replicatedlog.client.consumer.Backlog.Trouble;
 import io.replicatedlog.client.consumer.StoredPosition.Remarks;
 import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.PriorityQueue;
-import java.util.Queue;
-import java.util.Set;
-import java.util.logging.Level;
+import java.util.stream.Stream;
 
 /**
  * Decides when one instance of a consumer owns the name, delivers entries and stores its position.
@@ -31,9 +29,6 @@ import java.util.logging.Level;
  * <p>Not thread-safe, and never blocks. The caller calls {@link #advance} after every other call, and when it is due.
  */
 final class ConsumerRules {
-
-    static final long NEVER = Long.MAX_VALUE;
-    private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     /** The least time between two positions that only record progress. */
     private static final long POSITION_PERIOD_MS = 1_000;
@@ -47,12 +42,6 @@ final class ConsumerRules {
     /** An instance that stands by reads no entries while the owner stores a position every second. */
     private static final long PROBE_DELAY_MS = POSITION_PERIOD_MS + 200;
 
-    /** A standby measures a lease in this many pauses between reads. So time without a log does not count. */
-    private static final int LEASE_PARTS = 6;
-
-    /** The time in which an idle owner can renew a lease that is long over. */
-    private static final long HEAD_START_MS = 500;
-
     /** The time for storing the last position. */
     private static final long RELEASE_MS = 5_000;
 
@@ -63,30 +52,22 @@ final class ConsumerRules {
     /** The time after which a request without an answer is reported, unless the lease is over earlier. */
     private static final long LATE_MS = 5_000;
 
-    /** The time after which an entry without an acknowledgement is reported. */
-    private static final long STALLED_MS = 60_000;
-
-    /** The least time between two warnings about a lasting state. */
-    private static final long WARNING_PERIOD_MS = 30_000;
-
-    /** The time that the log has to say that an entry is erased, before that entry is repeated. */
-    private static final long ASK_AHEAD_MS = 200;
-
-    /** The least time before the warning about another cause of an outage. */
-    private static final long OTHER_CAUSE_MS = 5_000;
-
-    private static final String WAITS = "waits for its handler, and counts no attempt: ";
-
     private final Assignment assignment;
     private final ConsumerOptions options;
     private final String self;
     private final Surroundings world;
 
+    private final Alarm alarm = new Alarm();
+    private final OwnerSilence silence = new OwnerSilence();
+    private final Warnings warnings;
+    private final ErrorReports errors;
+    private final HandlerCalls calls;
+
     /** The log, and the offset from which the position's stream has no known entry; {@code null} before a read. */
     private Bookmark expected;
 
-    /** The first offset of the log, as of the last read. */
-    private long logStart;
+    /** The last read of the position, which has the start and the end of the log; {@code null} before the first one. */
+    private FeedPage lastRead;
 
     /** The newest position; {@code null} while it is unknown or {@linkplain #obstacle unusable}. */
     private StoredPosition stored;
@@ -96,20 +77,11 @@ final class ConsumerRules {
     /** The time of {@link #stored} by the primary's clock; unknown for this instance's own positions. */
     private long storedTimestamp;
 
-    /** Set if the instance has found {@link #stored} at its start, long after the end of that lease. */
-    private boolean isFoundStale;
-
     /** Set once the instance has seen a position in this log. */
     private boolean hasSeenPosition;
 
     /** Set once a feed from offset 0 has begun. It reports no loss of a whole stream, so a read must look for a trim. */
     private boolean mustCheckStart;
-
-    /** The parts of its lease for which the owner has been silent although it has work. */
-    private int silentParts;
-
-    /** The start of the next of those parts; {@link #NEVER} while none runs. */
-    private long partStartMs = NEVER;
 
     /** The time at which this instance first sent {@link #stored}; long ago if that is not known. */
     private long leaseStartMs = LONG_AGO;
@@ -120,20 +92,9 @@ final class ConsumerRules {
     private long sentMs = LONG_AGO;
 
     private Backlog backlog;
-    private long demand;
 
-    /** The attempts for which the handler runs, also if they no longer count. */
-    private final Set<Attempt> handling = new LinkedHashSet<>();
-
-    /** Set while those are attempts of an earlier backlog. No new attempt may run beside one of its own stream. */
-    private boolean isHandlingStale;
-
-    /** The time at which an operator has made {@link #handling} void; otherwise {@link #NEVER}. */
-    private long overruledMs = NEVER;
-
-    private boolean isHandlerInterrupted;
-    private boolean hasWarnedOfLoop;
-    private boolean hasWarnedOfOutage;
+    /** The owner's own entries while {@link #backlog} is that of a retry; {@code null} if they must be read again. */
+    private Backlog interrupted;
 
     /** The pending read or append; {@code null} for none. The answers to other requests are ignored. */
     private Request request;
@@ -159,28 +120,13 @@ final class ConsumerRules {
     /** A loss that the next position records; 0 for none. */
     private long lostBelow;
 
-    private long progressPosition;
-    private long progressMs;
-    private long warnedMs = LONG_AGO;
-    private String warning = "";
-
-    /** The time until which a stop waits for the handler; {@link #NEVER} before the stop. */
+    /** The time until which a stop waits for the handler; {@link Alarm#NEVER} before the stop. */
     private long drainUntilMs = NEVER;
 
     private boolean isEnded;
     private Throwable endCause;
 
-    /** The time of the current {@link #advance}, and the earliest later time that it has asked for. */
-    private long nowMs;
-
-    private long dueMs;
-
-    private final Queue<Question> questions = new PriorityQueue<>(Comparator.comparingLong(Question::atMs));
-
     private record Request(long startedMs) {}
-
-    /** A failed entry, and the time at which to ask whether it is erased. */
-    private record Question(long atMs, FeedEvent.Entry entry) {}
 
     /** @param self the name of this instance, which no other instance ever has */
     ConsumerRules(Assignment assignment, ConsumerOptions options, String self, Surroundings world) {
@@ -188,46 +134,39 @@ final class ConsumerRules {
         this.options = options;
         this.self = self;
         this.world = world;
-        this.demand = options.isOnDemand() ? 0 : Long.MAX_VALUE;
-        this.backlog = new Backlog(assignment, options, 0, 0, 0);
+        this.warnings = new Warnings(assignment, world);
+        this.errors = new ErrorReports(world);
+        this.calls = new HandlerCalls(options, world, warnings);
+        this.backlog = new Backlog(assignment, options, 0, 0, RetryPlan.NONE);
     }
 
-    /** Does what is due. @return the time of the next call, or {@link #NEVER} */
+    /** Does what is due. @return the time of the next call, or {@link Alarm#NEVER} */
     long advance() {
-        nowMs = world.nowMs();
-        dueMs = NEVER;
+        alarm.beginStep(world.nowMs());
         if (isStopping() && !isEnded) {
             endIfOver();
         }
         if (isEnded) {
             return NEVER;
         }
-        endOverruledHandler();
+        calls.endOverruled(alarm).forEach(this::returned);
         startRetry();
         if (request == null && readAtMs == NEVER && mustCheckStart) {
-            readAtMs = nowMs;
+            readAtMs = alarm.nowMs();
         }
         if (request == null && readAtMs != NEVER) {
-            if (isDue(readAtMs)) {
+            if (alarm.isDue(readAtMs)) {
                 read(false);
             }
         } else if (request == null && stored != null && (isOwner() ? mustStore() : mayTakeOver())) {
             append();
         }
         subscribe();
-        isDue(backlog.retryDueMs(nowMs));
-        isDue(backlog.outage().atMs());
-        while (!questions.isEmpty() && isDue(questions.peek().atMs())) {
-            askIfErased(questions.remove().entry());
-        }
-        warnOfLastingState();
-        return dueMs;
-    }
-
-    /** Returns whether a time has come. Otherwise asks for an {@link #advance} at that time. */
-    private boolean isDue(long atMs) {
-        dueMs = atMs > nowMs ? Math.min(dueMs, atMs) : dueMs;
-        return atMs <= nowMs;
+        checkNextEntry();
+        backlog.setAlarm(alarm);
+        warnings.noteProgress(isOwner() && backlog.hasUnacknowledged() ? backlog.position() : -1, alarm.nowMs());
+        warnings.ofLastingState(lastingState(), !backlog.outage().isEmpty(), alarm);
+        return alarm.dueMs();
     }
 
     // --- ownership
@@ -242,14 +181,14 @@ final class ConsumerRules {
 
     /** A position of another writer may be behind the log's start, although this instance has missed nothing. */
     private boolean isRefreshDue() {
-        return isDue(storedSeenMs + REFRESH_MS)
+        return alarm.isDue(storedSeenMs + REFRESH_MS)
                 || stored.serial() == 0 && !backlog.isRetry() && backlog.position() >= expected.offset()
-                || backlog.isRetry() && backlog.position() >= backlog.retryUntil();
+                || backlog.isRetry() && backlog.position() >= backlog.plan().until();
     }
 
     /** Also starts the read that ends each part of the owner's lease. */
     private boolean mayTakeOver() {
-        if (isStopping() || isOverruled()) {
+        if (isStopping() || calls.areOverruled()) {
             return false;
         }
         if (stored.owner().isEmpty()) {
@@ -258,12 +197,10 @@ final class ConsumerRules {
         if (!hasWork()) {
             return false;
         }
-        boolean isLongOver = isFoundStale || wasIdle();
-        if (silentParts >= (isLongOver ? 1 : LEASE_PARTS)) {
+        if (silence.isLongEnough(wasIdle())) {
             return true;
         }
-        partStartMs = Math.min(partStartMs, nowMs);
-        if (isDue(partStartMs + (isLongOver ? HEAD_START_MS : stored.leaseMs() / LEASE_PARTS + 1))) {
+        if (silence.isPartOver(stored.leaseMs(), wasIdle(), alarm)) {
             read(true);
         }
         return false;
@@ -278,23 +215,46 @@ final class ConsumerRules {
         if (isDrained()) {
             return true;
         }
-        return !isOverruled() // silence lets a standby continue
-                && (backlog.hasOutput() && isDue(storedSeenMs + OUTPUT_PAUSE_MS)
-                        || (backlog.handledEnd() > storedPlace() || hasOtherWait())
-                                && isDue(sentMs + POSITION_PERIOD_MS)
-                        || backlog.hasUnacknowledged() && isDue(leaseStartMs + options.leaseMs() / 3)
+        return !calls.areOverruled() // silence lets a standby continue
+                && (backlog.hasOutput() && alarm.isDue(storedSeenMs + OUTPUT_PAUSE_MS)
+                        || (backlog.handledEnd() > storedPlace() || hasOtherRemarks())
+                                && alarm.isDue(sentMs + POSITION_PERIOD_MS)
+                        || backlog.hasUnacknowledged() && alarm.isDue(leaseStartMs + options.leaseMs() / 3)
                         || lostBelow > 0
                         || !namesSuspect()
                         || isRefreshDue());
     }
 
-    private boolean hasOtherWait() {
-        return !stored.remarks().waiting().equals(new Remarks(backlog.outage().why(), 0).waiting());
+    private boolean hasOtherRemarks() {
+        Remarks now = remarks(troubles(), 0);
+        return !stored.remarks().waiting().equals(now.waiting())
+                || !stored.remarks().failing().equals(now.failing());
+    }
+
+    private List<Trouble> troubles() {
+        return !backlog.hasTroubles() && interrupted == null
+                ? List.of()
+                : Stream.concat(
+                                backlog.troubles(),
+                                Stream.ofNullable(interrupted).flatMap(Backlog::troubles))
+                        .limit(Remarks.MAX_FAILING)
+                        .toList();
+    }
+
+    private Remarks remarks(List<Trouble> troubles, int takeOvers) {
+        int inARow = backlog.isRetry() ? stored.remarks().inARow() : backlog.failedInARow();
+        return new Remarks(
+                backlog.outage(),
+                troubles.isEmpty()
+                        ? List.of()
+                        : troubles.stream().map(Trouble::entry).toList(),
+                takeOvers,
+                options.pauseAfter() < Integer.MAX_VALUE ? inARow : 0);
     }
 
     /** Returns the stored position in the offsets of the backlog. */
     private long storedPlace() {
-        return backlog.isRetry() ? stored.setbacks().retried() : stored.next();
+        return backlog.isRetry() ? stored.plan().from() : stored.next();
     }
 
     /** Returns whether the next owner would blame the right entry for the end of this instance, or rightly none. */
@@ -305,11 +265,13 @@ final class ConsumerRules {
 
     private void append() {
         if (unreportedLoss != null) {
-            report(WARNING, unreportedLoss, null);
+            warnings.report(WARNING, unreportedLoss);
             unreportedLoss = null;
         }
         Batch batch = backlog.batch();
         String owner = isDrained() && batch.isAll() ? "" : self;
+        List<Trouble> troubles = troubles();
+        errors.send(troubles);
         serial++;
         String position = new StoredPosition(
                         assignment.streams(),
@@ -320,11 +282,11 @@ final class ConsumerRules {
                         serial,
                         owner.isEmpty() ? 0 : attemptsIfFatal(batch),
                         setbacksAfter(batch),
-                        new Remarks(backlog.outage().why(), takeOversAfter(batch)))
+                        remarks(troubles, takeOversAfter(batch)))
                 .toJson();
-        Request sent = new Request(nowMs);
+        Request sent = new Request(alarm.nowMs());
         request = sent;
-        sentMs = nowMs;
+        sentMs = alarm.nowMs();
         world.append(
                 batch.output(),
                 position,
@@ -341,7 +303,9 @@ final class ConsumerRules {
     }
 
     private int takeOversAfter(Batch batch) {
-        if (!options.isParallel() || batch.next() != storedPlace() || backlog.outage() != Backlog.Outage.NONE) {
+        if (!options.isParallel()
+                || batch.next() != storedPlace()
+                || !backlog.outage().isEmpty()) {
             return 0;
         }
         return stored.remarks().takeOvers() + (mayHaveEndedOwner() ? 1 : 0);
@@ -369,21 +333,22 @@ final class ConsumerRules {
         Setbacks before = stored.setbacks();
         return new Setbacks(
                 Math.max(0, before.failed() - backlog.recordsBelow(batch.next())) + batch.failed(),
-                backlog.isRetry() ? batch.next() : before.retried(),
-                backlog.isRetry() && batch.next() >= backlog.retryUntil() ? 0 : before.retryUntil(),
-                Math.max(before.lostBelow(), lostBelow));
+                backlog.isRetry() ? before.plan().after(batch.next()) : before.plan(),
+                Math.max(before.lostBelow(), lostBelow),
+                backlog.isRetry()
+                        ? before.aside()
+                        : before.aside().tailSet(Math.max(stored.next(), batch.next()), true));
     }
 
     /** @param endsPart true if an answer shows that the log was there for a part of the owner's lease */
     private void read(boolean endsPart) {
-        Request sent = new Request(nowMs);
+        Request sent = new Request(alarm.nowMs());
         request = sent;
-        readAtMs = nowMs;
+        readAtMs = alarm.nowMs();
         boolean checksStart = mustCheckStart;
         world.readPosition(
                 page -> answer(sent, () -> {
-                    silentParts += endsPart ? 1 : 0;
-                    partStartMs = NEVER;
+                    silence.noteRead(endsPart);
                     observe(page);
                     if (checksStart && mustCheckStart) {
                         checkStart(page);
@@ -409,7 +374,7 @@ final class ConsumerRules {
         if (expected == null) {
             expected = new Bookmark(page.next().logId(), 0);
         }
-        logStart = page.start();
+        lastRead = page;
         maySubscribe = true;
         readAtMs = NEVER;
         readProblem = null;
@@ -418,7 +383,9 @@ final class ConsumerRules {
             boolean isFirst = !hasSeenPosition && world.nowMs() < LATE_MS;
             observe(last.offset(), last.timestamp(), last.message());
             // Only here does a wall clock count, so a wrong one causes at most one early take-over.
-            isFoundStale |= isFirst && stored != null && world.wallClockMs() >= last.timestamp() + 2 * stored.leaseMs();
+            if (isFirst && stored != null && world.wallClockMs() >= last.timestamp() + 2 * stored.leaseMs()) {
+                silence.noteStalePosition();
+            }
         } else if (page.next().offset() >= expected.offset()) {
             observeNone(page);
         }
@@ -427,12 +394,15 @@ final class ConsumerRules {
     /** The consumer is new, or its position was trimmed or erased. Nothing from the log's start on is stored as handled. */
     private void observeNone(FeedPage page) {
         if (stored == null) {
-            startAt(backlog.generation(), page.start());
+            startAsNew(backlog.generation(), options.isFromEnd() && !page.erased());
         } else if (!backlog.isRetry() && backlog.savedEnd() < page.start()) {
-            restart(backlog.generation(), backlog.savedEnd(), 0); // another owner may have handled these entries
+            restart(
+                    backlog.generation(),
+                    backlog.savedEnd(),
+                    RetryPlan.NONE); // another owner may have handled these entries
         }
         if (page.erased() && page.next().offset() > expected.offset()) {
-            report(
+            warnings.report(
                     WARNING,
                     "has no position, because that was erased; it continues at offset "
                             + Math.max(backlog.isRetry() ? stored.next() : backlog.savedEnd(), page.start())
@@ -452,12 +422,15 @@ final class ConsumerRules {
     }
 
     /** Begins as a new consumer. Trimmed entries are no loss to it. */
-    private void startAt(long generation, long start) {
-        restart(generation, start, 0);
-        if (start > 0) {
+    private void startAsNew(long generation, boolean isAtEnd) {
+        restart(generation, isAtEnd ? lastRead.committed() : lastRead.start(), RetryPlan.NONE);
+        if (isAtEnd) {
+            warnings.report(
+                    WARNING, "has no position, and begins at the end of the log, at offset " + lastRead.committed());
+        } else if (lastRead.start() > 0) {
             unreportedLoss =
                     "may have lost entries, unless it is new: it has no position, and the log starts at offset "
-                            + start;
+                            + lastRead.start();
         }
     }
 
@@ -480,12 +453,11 @@ final class ConsumerRules {
         stored = usable(offset, message);
         storedSeenMs = world.nowMs();
         storedTimestamp = timestamp;
-        isFoundStale = false;
-        forgetSilence();
+        silence.noteNewPosition();
         // Not from the answer: a repeated request gets its old answer even after another instance has taken over.
         leaseStartMs = isOwner() && stored.serial() == serial ? sentMs : LONG_AGO;
         if (stored == null) {
-            restart(backlog.generation(), 0, 0);
+            restart(backlog.generation(), 0, RetryPlan.NONE);
         } else if (stored.isDeleted()) {
             observeDeletion();
         } else {
@@ -493,38 +465,65 @@ final class ConsumerRules {
             continueAtStored(wasOwner);
             reportOwner(wasOwner, formerOwner);
             if (isOwner() && stored.serial() > 0 && mayHaveEndedOwner && hasSuspects()) {
-                backlog.suspect(offset, stored.attempts()).ifPresent(text -> warnOfEntry(text, null));
+                backlog.suspect(offset, stored.attempts()).ifPresent(text -> warnings.ofEntry(text, null));
             }
         }
     }
 
     private void continueAtStored(boolean wasOwner) {
-        Setbacks setbacks = stored.setbacks();
-        lostBelow = lostBelow > setbacks.lostBelow() ? lostBelow : 0;
-        if (isOwner()
-                && stored.generation() == backlog.generation()
-                && (!backlog.isRetry() || backlog.retryUntil() == setbacks.retryUntil())
-                && storedPlace() <= backlog.position()) {
+        lostBelow = lostBelow > stored.setbacks().lostBelow() ? lostBelow : 0;
+        boolean isSameOwner = isOwner() && stored.generation() == backlog.generation();
+        if (isSameOwner && (!backlog.isRetry() || isSameRetry()) && storedPlace() <= backlog.position()) {
             backlog.saved(storedPlace());
+            passEntriesSetAside();
             return;
         }
         if (wasOwner && stored.generation() != backlog.generation()) {
-            report(INFO, "was rewound to offset " + stored.next(), null);
+            warnings.report(INFO, "was rewound to offset " + stored.next());
         }
         if (stored.serial() == 0 || stored.generation() != backlog.generation()) {
-            overruleHandler();
+            calls.overruleAll();
         }
-        restartAtStored();
+        if (isSameOwner && interrupted != null && stored.next() <= interrupted.position()) {
+            backlog.abandon();
+            continueBeside(interrupted);
+        } else {
+            restartAtStored();
+        }
+    }
+
+    /** Returns whether the stored plan differs from that of the backlog only by its progress. */
+    private boolean isSameRetry() {
+        return stored.plan().isAsked() && stored.plan().equals(backlog.plan().after(storedPlace()));
     }
 
     private void restartAtStored() {
-        long retryUntil = stored.setbacks().retryUntil();
-        restart(stored.generation(), retryUntil > 0 ? stored.setbacks().retried() : stored.next(), retryUntil);
+        RetryPlan plan = stored.plan();
+        restart(stored.generation(), plan.isAsked() ? plan.from() : stored.next(), plan);
+        backlog.continueRow(plan.isAsked() ? 0 : stored.remarks().inARow());
+        passEntriesSetAside();
+    }
+
+    /** Turns to the retry that the position asks for, or back to the owner's own entries. Those keep what is done with them. */
+    private void continueBeside(Backlog own) {
+        RetryPlan plan = stored.plan();
+        turnTo(plan.isAsked() ? new Backlog(assignment, options, stored.generation(), plan.from(), plan) : own);
+        interrupted = plan.isAsked() ? own : null;
+        passEntriesSetAside();
+    }
+
+    private void passEntriesSetAside() {
+        Backlog own = backlog.isRetry() ? interrupted : backlog;
+        if (own != null) {
+            own.setAside(stored.setbacks().aside()).stream()
+                    .filter(running -> !calls.overrule(running))
+                    .forEach(own::free);
+        }
     }
 
     private void reportOwner(boolean wasOwner, String formerOwner) {
         if (!stored.owner().equals(formerOwner) && !stored.owner().isEmpty()) {
-            report(
+            warnings.report(
                     wasOwner ? WARNING : INFO,
                     isOwner()
                             ? "is active as " + self + ", from offset " + stored.next()
@@ -540,7 +539,7 @@ final class ConsumerRules {
                     "an operator has deleted it",
                     new IllegalStateException("Consumer " + assignment.name() + " was deleted"));
         } else {
-            startAt(stored.generation(), logStart);
+            startAsNew(stored.generation(), options.isFromEnd());
             stored = StoredPosition.initial(assignment.streams(), 0, stored.generation(), "", stored.setbacks());
         }
     }
@@ -563,15 +562,10 @@ final class ConsumerRules {
         return null;
     }
 
-    private void forgetSilence() {
-        silentParts = 0;
-        partStartMs = NEVER;
-    }
-
     private void appendFailed(Batch batch, Failure failure) {
         String why = failure.cause().getMessage();
         if (failure.kind() == Failure.Kind.REFUSED && !batch.output().isEmpty()) {
-            backlog.refused(batch, why, world.nowMs()).ifPresent(text -> warnOfEntry(text, null));
+            backlog.refused(batch, why, world.nowMs()).ifPresent(text -> warnings.ofEntry(text, null));
             return;
         }
         if (failure.kind() != Failure.Kind.MOVED) {
@@ -594,25 +588,30 @@ final class ConsumerRules {
         } else if (failure.kind() == Failure.Kind.REPLACED) {
             startOver();
         }
-        forgetSilence(); // the owner may have met the same failure
+        silence.forget(); // the owner may have met the same failure
         readAtMs = world.nowMs() + waitMs;
     }
 
     /** Forgets all requests, subscriptions and attempts, because any of them may never end. */
     void recover(String why) {
         if (!isEnded) {
-            report(WARNING, "connects again, and may repeat entries: " + why, null);
+            warnings.report(WARNING, "connects again, and may repeat entries: " + why);
             unsubscribe();
-            restart(backlog.generation(), backlog.savedEnd(), backlog.retryUntil());
+            int inARow = backlog.failedInARow();
+            restart(backlog.generation(), backlog.savedEnd(), backlog.plan());
+            backlog.continueRow(inARow);
+            if (stored != null) {
+                passEntriesSetAside();
+            }
             request = null;
             readAtMs = LONG_AGO;
         }
     }
 
     private void startOver() {
-        report(WARNING, "starts over at the position in the new log: the log was restored or replaced", null);
+        warnings.report(WARNING, "starts over at the position in the new log: the log was restored or replaced");
         unsubscribe();
-        restart(0, 0, 0);
+        restart(0, 0, RetryPlan.NONE);
         hasSeenPosition = false;
         expected = null;
         stored = null;
@@ -627,44 +626,54 @@ final class ConsumerRules {
     /** Turns to the failed entries once the position has all that the handler has done. */
     private void startRetry() {
         if (isRetryDue()
-                && handling.isEmpty()
+                && calls.isEmpty()
                 && !backlog.hasOpen()
                 && !backlog.hasOutput()
                 && backlog.handledEnd() <= stored.next()
                 && request == null) {
-            restartAtStored();
+            if (isOwner() && !mustCheckStart) {
+                continueBeside(backlog);
+            } else {
+                restartAtStored();
+            }
         }
     }
 
     private boolean isRetryDue() {
-        return stored != null && stored.setbacks().retryUntil() > 0 && !backlog.isRetry();
+        return stored != null && stored.plan().isAsked() && !backlog.isRetry();
     }
 
-    private void restart(long generation, long from, long retryUntil) {
-        entries = cancel(entries);
+    /** @param plan counts only if it asks for a retry */
+    private void restart(long generation, long from, RetryPlan plan) {
         backlog.abandon();
-        isHandlingStale = !handling.isEmpty();
-        hasWarnedOfOutage = false;
-        questions.clear();
-        backlog = new Backlog(assignment, options, generation, from, retryUntil);
-        mustCheckStart = false;
+        turnTo(new Backlog(assignment, options, generation, from, plan));
+        interrupted = null;
         unreportedLoss = null;
         lostBelow = 0;
+    }
+
+    private void turnTo(Backlog next) {
+        entries = cancel(entries);
+        calls.markStale();
+        warnings.forgetOutage();
+        mustCheckStart = false;
+        backlog = next;
     }
 
     private void subscribe() {
         if (maySubscribe && positions == null) {
             positions = new Subscription(assignment.positionStream(), expected);
         }
-        if (maySubscribe && entries == null && stored != null && (isOwner() || isDue(storedSeenMs + PROBE_DELAY_MS))) {
-            entries = new Subscription(
-                    backlog.isRetry() ? assignment.failedStream() : assignment.streams(),
-                    new Bookmark(expected.logId(), backlog.readEnd()));
+        if (maySubscribe
+                && entries == null
+                && stored != null
+                && (isOwner() || alarm.isDue(storedSeenMs + PROBE_DELAY_MS))) {
+            entries = new Subscription(backlog.streams(), new Bookmark(expected.logId(), backlog.readEnd()));
         }
     }
 
     private void receive(FeedEvent event, FeedEvent.Entry toHandle, boolean isLost) {
-        if (backlog.isRetry() && backlog.readEnd() >= backlog.retryUntil()) {
+        if (backlog.isRetry() && backlog.readEnd() >= backlog.plan().until()) {
             return;
         }
         if (event instanceof FeedEvent.Trimmed || isLost) {
@@ -672,14 +681,15 @@ final class ConsumerRules {
         } else if (backlog.readEnd() == 0) {
             mustCheckStart = true;
         }
-        backlog.add(event, toHandle);
+        backlog.add(event, toHandle, world.nowMs());
     }
 
     private void checkStart(FeedPage page) {
         mustCheckStart = false;
         if (page.start() > 0) {
             noteLoss(page.start());
-            backlog.add(new FeedEvent.Trimmed(new Bookmark(page.next().logId(), backlog.readEnd())), null);
+            backlog.add(
+                    new FeedEvent.Trimmed(new Bookmark(page.next().logId(), backlog.readEnd())), null, world.nowMs());
         }
     }
 
@@ -704,6 +714,7 @@ final class ConsumerRules {
     }
 
     private final class Subscription implements Surroundings.Reader {
+        private final RetryPlan plan = backlog.plan();
         private final Runnable cancel;
         private boolean isCancelled;
 
@@ -712,8 +723,13 @@ final class ConsumerRules {
         }
 
         @Override
+        public boolean wants(long record) {
+            return plan.wants(record);
+        }
+
+        @Override
         public boolean hasRoom() {
-            return this != entries || backlog.hasRoom();
+            return this != entries || backlog.hasRoom(world.nowMs());
         }
 
         @Override
@@ -738,20 +754,45 @@ final class ConsumerRules {
     // --- the handler
 
     void request(long more) {
-        demand = demand + more < 0 ? Long.MAX_VALUE : demand + more;
+        calls.request(more);
     }
 
     /** Returns whether the handler could receive an entry at the time of the last {@link #advance}. */
     boolean canDeliver() {
-        return isOwner()
-                && nowMs < leaseStartMs + options.leaseMs() * 2 / 3
+        Attempt next = nextEntry();
+        return next != null && Freshness.isFresh(next, alarm.nowMs());
+    }
+
+    /** Returns the entry that the handler is to receive unless it is erased; {@code null} for none. */
+    private Attempt nextEntry() {
+        boolean mayBegin = isOwner()
+                && alarm.nowMs() < leaseStartMs + options.leaseMs() * 2 / 3
                 && !isStopping()
-                && handling.size() < options.parallel()
-                && !isHandlingStale
+                && calls.hasRoom()
                 && !isRetryDue()
-                && namesSuspect()
-                && demand > 0
-                && backlog.canTake(nowMs);
+                && namesSuspect();
+        return mayBegin ? backlog.next(alarm.nowMs()) : null;
+    }
+
+    /** An erasure must also reach the copy that this instance has read before. */
+    private void checkNextEntry() {
+        Attempt next = nextEntry();
+        int most = next == null || Freshness.isFresh(next, alarm.nowMs()) ? 0 : backlog.freshness.beginCheck(alarm);
+        if (most == 0) {
+            return;
+        }
+        Backlog asking = backlog;
+        world.reread(
+                asking.streams(),
+                new Bookmark(expected.logId(), next.place()),
+                asking.countFrom(next, most),
+                page -> {
+                    asking.freshness.checked(page.committed());
+                    asking.checked(next.place(), page, world.nowMs())
+                            .forEach(erased -> warnings.report(
+                                    INFO, "skips the entry at offset " + erased.offset() + ", which was erased"));
+                },
+                () -> asking.freshness.checkFailed(world.nowMs()));
     }
 
     /**
@@ -760,75 +801,32 @@ final class ConsumerRules {
      * @return the entry for which the caller calls the handler at once, and then {@link #returned}; or {@code null}
      */
     Attempt deliver() {
-        if (!canDeliver()) {
+        Attempt next = nextEntry();
+        if (next == null || !Freshness.isFresh(next, alarm.nowMs())) {
             return null;
         }
-        demand -= demand == Long.MAX_VALUE ? 0 : 1;
-        Attempt next = backlog.take(nowMs);
-        handling.add(next);
+        backlog.begin(next);
+        calls.begin(next);
         return next;
     }
 
     /** @return false if the instance has stopped waiting for this call of the handler */
     boolean returned(Attempt attempt) {
-        if (!handling.remove(attempt)) {
-            return false;
+        if (attempt.state == State.SKIPPED) {
+            backlog.free(attempt);
         }
-        if (handling.isEmpty()) {
-            isHandlingStale = false;
-            overruledMs = NEVER;
-            isHandlerInterrupted = false;
-        }
-        return true;
+        return calls.returned(attempt);
     }
 
     /** Returns the attempts for which the instance waits to return. */
     List<Attempt> handling() {
-        return List.copyOf(handling);
-    }
-
-    private void overruleHandler() {
-        overruledMs = handling.isEmpty() ? NEVER : Math.min(overruledMs, world.nowMs());
-    }
-
-    private boolean isOverruled() {
-        return overruledMs != NEVER;
-    }
-
-    /**
-     * A rewind must also free a consumer whose handler hangs. The instance interrupts the handler, and is silent, so that a
-     * standby takes over. Without a standby, the instance finally continues beside that handler.
-     */
-    private void endOverruledHandler() {
-        if (isOverruled() && !isHandlerInterrupted && isDue(overruledMs + options.leaseMs() / 3)) {
-            isHandlerInterrupted = true;
-            report(
-                    WARNING,
-                    "interrupts its handler at " + handling().get(0) + ", because an operator has moved the position",
-                    null);
-            world.interruptHandler();
-        }
-        if (isOverruled() && isDue(overruledMs + 2 * options.leaseMs())) {
-            report(WARNING, "no longer waits for its handler at " + handling().get(0), null);
-            handling().forEach(this::returned);
-        }
+        return calls.all();
     }
 
     void acknowledge(Attempt attempt) {
         backlog.acknowledge(attempt);
-        for (int i = 0;
-                !hasWarnedOfLoop
-                        && attempt.state == State.ACKNOWLEDGED
-                        && i < attempt.output().size();
-                i++) {
-            String stream = attempt.output().get(i).stream();
-            hasWarnedOfLoop = assignment.reads(stream);
-            if (hasWarnedOfLoop) {
-                report(
-                        WARNING,
-                        "appends to " + stream + ", which it reads; its handler must ignore those entries, or it loops",
-                        null);
-            }
+        if (attempt.state == State.ACKNOWLEDGED) {
+            warnings.ofLoop(attempt);
         }
     }
 
@@ -836,43 +834,19 @@ final class ConsumerRules {
     void fail(Attempt attempt, String error, Throwable cause, boolean isPlatformStopping) {
         if (isStopping() || isPlatformStopping) {
             backlog.excuse(attempt, world.nowMs());
-            return;
-        }
-        backlog.fail(attempt, error, world.nowMs()).ifPresent(text -> {
-            warnOfEntry(text, cause);
-            watchForErasure(attempt);
-        });
-    }
-
-    /** The handler cannot work on any entry now. */
-    void await(Attempt attempt, String why) {
-        if (backlog.await(attempt, why, world.nowMs())) {
-            watchForErasure(attempt);
+        } else {
+            backlog.fail(attempt, error, HandlerUnavailableException.waitMsIn(cause), world.nowMs())
+                    .ifPresent(text -> warnings.ofEntry(text, cause));
         }
     }
 
-    /** Asks the log now, and again just before the next attempt. */
-    private void watchForErasure(Attempt failed) {
-        askIfErased(failed.entry());
-        long atMs = backlog.repeatedAtMs(failed);
-        if (atMs > world.nowMs() + 2 * ASK_AHEAD_MS) {
-            questions.add(new Question(atMs - ASK_AHEAD_MS, failed.entry()));
-        }
-    }
-
-    private void askIfErased(FeedEvent.Entry entry) {
-        world.ifErased(entry, () -> skipErased(entry));
-    }
-
-    /** An erasure must also end the attempts with the copy that this instance has read before. */
-    private void skipErased(FeedEvent.Entry entry) {
-        if (backlog.skip(entry)) {
-            report(INFO, "skips the entry at offset " + entry.offset() + ", which was erased", null);
-        }
-    }
-
-    private void warnOfEntry(String text, Throwable cause) {
-        world.report(WARNING, "Consumer " + assignment.name() + ": " + text, cause);
+    /**
+     * The handler cannot work on this entry now, and perhaps on no other one.
+     *
+     * @param askedMs the wait that the handler has asked for
+     */
+    void await(Attempt attempt, String why, long askedMs) {
+        backlog.await(attempt, why, askedMs, world.nowMs());
     }
 
     // --- the end
@@ -887,10 +861,10 @@ final class ConsumerRules {
 
     /** Returns whether a stop no longer waits for the handler. */
     private boolean isDrained() {
-        if (isStopping() && handling.isEmpty() && !backlog.hasOpen()) {
-            drainUntilMs = Math.min(drainUntilMs, nowMs);
+        if (isStopping() && calls.isEmpty() && !backlog.hasOpen()) {
+            drainUntilMs = Math.min(drainUntilMs, alarm.nowMs());
         }
-        return isDue(drainUntilMs);
+        return alarm.isDue(drainUntilMs);
     }
 
     private void endIfOver() {
@@ -900,8 +874,9 @@ final class ConsumerRules {
         boolean mayBecomeOwner = stored != null && sentMs >= storedSeenMs && (request != null || readAtMs != NEVER);
         if (!isOwner() && !mayBecomeOwner) {
             end();
-        } else if (isDue(drainUntilMs + RELEASE_MS)) {
-            report(WARNING, "was closed before it could store its position; the next owner may repeat entries", null);
+        } else if (alarm.isDue(drainUntilMs + RELEASE_MS)) {
+            warnings.report(
+                    WARNING, "was closed before it could store its position; the next owner may repeat entries", null);
             end();
         }
     }
@@ -911,14 +886,14 @@ final class ConsumerRules {
         if (!isEnded) {
             endCause = cause;
             obstacle = "has stopped: " + why + " (" + cause + ")";
-            report(SEVERE, obstacle, cause);
+            warnings.report(SEVERE, obstacle, cause);
             end();
         }
     }
 
     private void end() {
         unsubscribe();
-        restart(0, 0, 0);
+        restart(0, 0, RetryPlan.NONE);
         request = null;
         readProblem = null;
         appendProblem = null;
@@ -948,7 +923,7 @@ final class ConsumerRules {
             why = "has set its last " + (failed == 1 ? "entry" : failed + " entries") + " aside in "
                     + assignment.failedStream();
         }
-        return Optional.ofNullable(why).map(this::withName);
+        return Optional.ofNullable(why).map(warnings::withName);
     }
 
     /** Returns the number of failed entries in the newest position. */
@@ -956,57 +931,18 @@ final class ConsumerRules {
         return stored == null ? 0 : stored.setbacks().failed();
     }
 
-    private void warnOfLastingState() {
-        if (!isOwner() || !backlog.hasUnacknowledged()) {
-            progressPosition = -1;
-        } else if (backlog.position() != progressPosition) {
-            progressPosition = backlog.position();
-            progressMs = nowMs;
-        }
-        if (hasWarnedOfOutage && backlog.outage() == Backlog.Outage.NONE) {
-            hasWarnedOfOutage = false;
-            report(WARNING, "continues after the wait for its handler", null);
-        }
-        String why = lastingState();
-        boolean hasOtherCause = why != null && why.startsWith(WAITS) && !why.equals(warning);
-        if (why != null && isDue(warnedMs + (hasOtherCause ? OTHER_CAUSE_MS : WARNING_PERIOD_MS))) {
-            warning = why;
-            hasWarnedOfOutage |= why.startsWith(WAITS);
-            warnedMs = nowMs;
-            isDue(warnedMs + WARNING_PERIOD_MS);
-            report(WARNING, why, null);
-        }
-    }
-
     /** Returns why the consumer makes no progress, other than a failed entry; {@code null} if it does. */
     private String lastingState() {
         if (obstacle != null) {
             return obstacle;
         }
-        if (request != null && isDue(request.startedMs() + Math.min(LATE_MS, options.leaseMs() * 2 / 3))) {
+        if (request != null && alarm.isDue(request.startedMs() + Math.min(LATE_MS, options.leaseMs() * 2 / 3))) {
             return "waits for the log to " + (readAtMs == NEVER ? "store" : "read") + " its position"
                     + world.whyLate().map(why -> ": " + why).orElse("");
         }
         if (readProblem != null || appendProblem != null) {
             return readProblem != null ? readProblem : appendProblem;
         }
-        if (backlog.outage() != Backlog.Outage.NONE) {
-            return WAITS + backlog.outage().why();
-        }
-        if (isOwner()
-                && progressPosition >= 0
-                && isDue(Math.max(progressMs, backlog.retry().atMs()) + STALLED_MS)) {
-            return "has waited more than " + STALLED_MS / 1_000 + " s for its handler to "
-                    + (backlog.hasOpen() ? "acknowledge" : "accept") + " offset " + progressPosition;
-        }
-        return null;
-    }
-
-    private void report(Level level, String text, Throwable cause) {
-        world.report(level, withName(text), cause);
-    }
-
-    private String withName(String text) {
-        return "Consumer " + assignment.name() + " " + text;
+        return backlog.outage().isEmpty() ? warnings.stall(backlog, alarm) : Warnings.WAITS + backlog.outage();
     }
 }

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param position the consumer has handled all its entries below this offset; -1 without a valid position
  * @param oldestUnread the time of the consumer's first entry from the position on; empty if there is none
  * @param mayHaveLost true if the log was trimmed beyond the position, and may have had entries for the consumer there. Stays true
- *     until an operator {@linkplain Consumers#dismiss dismisses} the loss
+ *     until an operator {@linkplain Consumers#dismiss(String) dismisses} the loss
  */
 public record ConsumerStatus(
         String name,

@@ -25,7 +25,7 @@ public interface Delivery {
 
     /**
      * Returns a number that starts at 0, and that each rewind of the consumer raises. An entry that a
-     * {@linkplain Consumers#retry retry} delivers has a negative generation of its own.
+     * {@linkplain Consumers#retry(String) retry} delivers has a negative generation of its own.
      *
      * <p>A handler that writes to a database keeps a row there with the highest offset that it has handled, keyed by
      * the consumer's name, the {@linkplain #logId id of the log} and the generation. It changes that row in the same

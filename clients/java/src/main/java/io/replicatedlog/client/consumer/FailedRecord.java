@@ -78,13 +78,20 @@ record FailedRecord(String stream, long offset, Optional<String> copy) {
                 .orElse(new Original(null, true));
     }
 
+    /** Returns the start of an error, without unpaired surrogates. */
+    static String shortened(String error) {
+        return new String(
+                error.substring(0, Math.min(error.length(), MAX_ERROR_CHARACTERS))
+                        .getBytes(UTF_8),
+                UTF_8);
+    }
+
     String toJson(int attempts, String error) {
-        String shortened = error.substring(0, Math.min(error.length(), MAX_ERROR_CHARACTERS));
         JsonObjectBuilder json = ClientJson.newObject()
                 .add("stream", stream)
                 .add("offset", offset)
                 .add("attempts", attempts)
-                .add("error", new String(shortened.getBytes(UTF_8), UTF_8)); // without unpaired surrogates
+                .add("error", shortened(error));
         copy.ifPresent(message -> json.add("message", message));
         return json.build().toString();
     }

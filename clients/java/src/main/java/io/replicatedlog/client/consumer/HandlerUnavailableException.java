@@ -1,7 +1,9 @@
 package io.replicatedlog.client.consumer;
 
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -11,30 +13,63 @@ import java.util.stream.Stream;
  *
  * <p>The consumer stores the message with its position, where operators see it. So the message must not quote an entry.
  */
-public final class HandlerUnavailableException extends RuntimeException {
+public final class HandlerUnavailableException extends RuntimeException implements RetryAfter {
 
     private static final long serialVersionUID = 1;
 
     /** The depth up to which causes are examined; they may form a circle. */
     private static final int MAX_CAUSES = 20;
 
+    private static final long MAX_WAIT_MS = 3_600_000;
+
+    private final long retryAfterMs;
+
     /** @param why what the handler waits for */
     public HandlerUnavailableException(String why) {
-        super(why);
+        this(why, 0);
     }
 
     /** @param why what the handler waits for */
     public HandlerUnavailableException(String why, Throwable cause) {
         super(why, cause);
+        this.retryAfterMs = 0;
+    }
+
+    private HandlerUnavailableException(String why, long retryAfterMs) {
+        super(why);
+        this.retryAfterMs = retryAfterMs;
+    }
+
+    /** Creates an exception that also says {@linkplain RetryAfter when to try again}. */
+    public static HandlerUnavailableException after(Duration wait, String why) {
+        return new HandlerUnavailableException(why, TimeUnit.MILLISECONDS.convert(wait));
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return Duration.ofMillis(retryAfterMs);
     }
 
     /** Returns the reason, if this exception is the failure or one of its causes. */
     static Optional<String> reasonIn(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .filter(HandlerUnavailableException.class::isInstance)
-                .findFirst()
+        return causeOf(failure, HandlerUnavailableException.class)
                 .map(found -> Objects.requireNonNullElse(found.getMessage(), ""))
                 .map(why -> why.isBlank() ? "it is unavailable" : why);
+    }
+
+    /** Returns the wait that the failure or one of its causes asks for; 0 for none. */
+    static long waitMsIn(Throwable failure) {
+        return causeOf(failure, RetryAfter.class)
+                .map(RetryAfter::retryAfter)
+                .map(wait -> Math.max(0, Math.min(MAX_WAIT_MS, TimeUnit.MILLISECONDS.convert(wait))))
+                .orElse(0L);
+    }
+
+    private static <T> Optional<T> causeOf(Throwable failure, Class<T> type) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MAX_CAUSES)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .findFirst();
     }
 }

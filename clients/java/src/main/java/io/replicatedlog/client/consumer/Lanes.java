@@ -7,15 +7,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The unhandled entries in the window of a parallel consumer, in a <em>lane</em> for each stream. Only the first entry of a lane can
  * begin, and only when the lane's previous attempt has ended. Of several such entries, the oldest one begins first.
  *
- * <p>Not thread-safe: a part of {@link Backlog}.
+ * <p>Not thread-safe: a part of {@link ParallelWindow}.
  */
 final class Lanes {
 
@@ -34,9 +34,17 @@ final class Lanes {
         return running.size();
     }
 
-    /** @param attempt behind all others of its stream */
-    void add(Attempt attempt) {
+    boolean isRunning(Attempt attempt) {
+        return attempt.equals(running.get(attempt.stream()));
+    }
+
+    /**
+     * @param attempt behind all others of its stream
+     * @return true if it is the only entry that waits in its lane
+     */
+    boolean add(Attempt attempt) {
         change(attempt.stream(), lane -> lane.add(attempt));
+        return queued.get(attempt.stream()).size() == 1;
     }
 
     /** Puts an entry in front of its lane again. */
@@ -52,27 +60,31 @@ final class Lanes {
         });
     }
 
-    /** Returns the entry with which a lane continues. */
-    Optional<Attempt> first(String stream) {
-        return Optional.ofNullable(queued.get(stream)).map(Deque::getFirst);
+    void remove(Attempt attempt) {
+        change(attempt.stream(), lane -> lane.remove(attempt));
     }
 
-    void removeFirst(String stream) {
-        change(stream, Deque::remove);
-    }
-
-    /** Returns the entry that may begin; {@code null} for none. */
-    Attempt next(long nowMs) {
-        while (!delayed.isEmpty() && delayed.first().retry().atMs() <= nowMs) {
-            due.add(delayed.pollFirst());
+    /** Returns the oldest wanted entry that may begin; {@code null} for none. */
+    Attempt next(long nowMs, Predicate<Attempt> isWanted) {
+        endWaits(nowMs);
+        for (Attempt attempt : due) {
+            if (isWanted.test(attempt)) {
+                return attempt;
+            }
         }
-        return due.isEmpty() ? null : due.first();
+        return null;
     }
 
     /** Returns the next later time at which a wait ends; long ago for none. */
     long nextDueMs(long nowMs) {
-        next(nowMs);
+        endWaits(nowMs);
         return delayed.isEmpty() ? Long.MIN_VALUE : delayed.first().retry().atMs();
+    }
+
+    private void endWaits(long nowMs) {
+        while (!delayed.isEmpty() && delayed.first().retry().atMs() <= nowMs) {
+            due.add(delayed.pollFirst());
+        }
     }
 
     /** @param attempt the {@link #next} one */

@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
+import static java.util.stream.Collectors.toSet;
 
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Bookmark;
@@ -11,10 +12,13 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
+import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.threads.FullHeap;
 import io.replicatedlog.client.internal.threads.HandlerThreads;
+import jakarta.json.JsonObjectBuilder;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -343,11 +348,13 @@ final class RunningConsumer implements LogConsumer {
         attempt.refuseOutput();
         Optional<String> outage = HandlerUnavailableException.reasonIn(cause);
         if (outage.isPresent()) {
-            change(() -> rules.await(attempt, outage.get()));
+            long askedMs = HandlerUnavailableException.waitMsIn(cause);
+            change(() -> rules.await(attempt, outage.get(), askedMs));
             return;
         }
-        boolean isStopping =
-                attempt.attempt() >= attempts && executor instanceof HandlerThreads threads && threads.isStopping();
+        boolean isStopping = (attempt.attempt() >= attempts || attempt.generation() < 0)
+                && executor instanceof HandlerThreads threads
+                && threads.isStopping();
         change(() -> rules.fail(attempt, error, cause, isStopping));
     }
 
@@ -419,6 +426,10 @@ final class RunningConsumer implements LogConsumer {
     /** Leaves each request to the consumer's thread, and brings each answer back under the lock. */
     private final class RealSurroundings implements Surroundings {
 
+        private static final int MAX_REPORTS_UNDER_WAY = 2;
+
+        private int reportsUnderWay;
+
         @Override
         public long nowMs() {
             return RunningConsumer.this.nowMs();
@@ -430,8 +441,8 @@ final class RunningConsumer implements LogConsumer {
         }
 
         @Override
-        public void interruptHandler() {
-            calls.values().forEach(Thread::interrupt);
+        public void interruptHandler(Attempt attempt) {
+            Optional.ofNullable(calls.get(attempt)).ifPresent(Thread::interrupt);
         }
 
         @Override
@@ -440,16 +451,40 @@ final class RunningConsumer implements LogConsumer {
         }
 
         @Override
-        public void ifErased(FeedEvent.Entry entry, Runnable action) {
-            Bookmark at = new Bookmark(entry.logId(), entry.offset());
+        public void reread(String streams, Bookmark from, int most, Consumer<Reread> answer, Runnable failure) {
             send(
-                    () -> log.feed(entry.stream()).read(at, 1, io.replicatedlog.client.Level.COMMITTED),
+                    () -> log.feed(streams).read(from, most, io.replicatedlog.client.Level.LINEARIZABLE),
                     page -> {
-                        if (page.erased() && !page.entries().contains(entry)) {
-                            action.run();
-                        }
+                        Set<Long> kept = page.entries().stream()
+                                .map(FeedEvent.Entry::offset)
+                                .collect(toSet());
+                        answer.accept(new Reread(
+                                page.next().offset(),
+                                page.committed(),
+                                offset -> page.erased() && offset >= page.start() && !kept.contains(offset)));
                     },
-                    failure -> {});
+                    refusal -> {
+                        if (refusal.cause() instanceof RefusedException trimmed
+                                && trimmed.start().isPresent()) {
+                            answer.accept(new Reread(trimmed.start().getAsLong(), Long.MAX_VALUE, offset -> false));
+                        } else {
+                            failure.run();
+                        }
+                    });
+        }
+
+        /** Reports do not pile up while the log is unreachable. */
+        @Override
+        public void reportErrors(Map<Long, String> errors) {
+            if (reportsUnderWay < MAX_REPORTS_UNDER_WAY) {
+                reportsUnderWay++;
+                JsonObjectBuilder body = ClientJson.newObject();
+                errors.forEach((offset, error) -> body.add(offset.toString(), error));
+                send(
+                        () -> log.consumerRoutes().post(Consumers.path(name(), "/errors"), body.build()),
+                        answer -> reportsUnderWay--,
+                        failure -> reportsUnderWay--);
+            }
         }
 
         @Override
@@ -522,7 +557,7 @@ final class RunningConsumer implements LogConsumer {
 
         /** Reads the entry that a record names. A failure ends the subscription. */
         private void receiveRecord(Reader reader, FeedEvent event) {
-            FailedRecord.Original original = event instanceof FeedEvent.Entry entry
+            FailedRecord.Original original = event instanceof FeedEvent.Entry entry && reader.wants(entry.offset())
                     ? FailedRecord.parse(entry)
                             .filter(record -> assignment.reads(record.stream()))
                             .map(record -> record.original(log, entry))

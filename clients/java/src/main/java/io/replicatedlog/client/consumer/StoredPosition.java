@@ -1,18 +1,23 @@
 package io.replicatedlog.client.consumer;
 
-import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.internal.json.ClientJson;
-import jakarta.json.JsonNumber;
+import jakarta.json.JsonArray;
+import jakarta.json.JsonArrayBuilder;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
-import java.util.Optional;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * An entry of the stream {@code consumer:NAME}, in the format of {@code docs/positions.md}. The server's metrics and the console
- * read it, too.
+ * An entry of the stream {@code consumer:NAME}, in the format of {@code docs/positions.md}. {@code clients/positions.txt} has
+ * valid and invalid ones.
  *
  * @param streams what the consumer reads; empty if the consumer is deleted
  * @param next the consumer has handled all its entries below this offset; at most the offset of this entry
@@ -35,34 +40,45 @@ record StoredPosition(
     /** Any writer can store a position, and log lines and tables show its texts. */
     private static final Pattern PRINTABLE = Pattern.compile("\\p{Graph}{0,300}");
 
-    private static final String HOLD = "hold";
+    private static final Pattern DIGITS = Pattern.compile("[0-9]{1,18}");
+
+    private static final String ATTEMPTS = "attempts";
+    private static final String RETRIED = "retried";
 
     /**
-     * The entries that the position has passed without handling them.
+     * The entries that the consumer passes without handling them.
      *
-     * @param failed the number of records in {@code failed:NAME} from {@code retried} on. Instances of 0.3.0 drop this number
-     * @param retried the records below this offset are delivered again, or dismissed
-     * @param retryUntil an operator asks to deliver the records below this offset again; 0 for no request
+     * @param failed the number of records in {@code failed:NAME} that the plan has not closed. Instances of 0.3.0 drop this number
      * @param lostBelow a trim may have removed unhandled entries below this offset; 0 for no loss
+     * @param aside the unread entries that an operator has set aside; never changed
      */
-    record Setbacks(long failed, long retried, long retryUntil, long lostBelow) {
-        static final Setbacks NONE = new Setbacks(0, 0, 0, 0);
+    record Setbacks(long failed, RetryPlan plan, long lostBelow, NavigableSet<Long> aside) {
+        static final Setbacks NONE = dismissedBelow(0);
 
         static Setbacks dismissedBelow(long offset) {
-            return new Setbacks(0, offset, 0, 0);
+            return new Setbacks(0, RetryPlan.doneBelow(offset), 0, Collections.emptyNavigableSet());
         }
     }
+
+    /**
+     * An entry that the owner is failing on. Its error may quote the message, so no position has that.
+     *
+     * @param record its record in {@code failed:NAME} during a retry; otherwise 0
+     */
+    record Failing(long offset, long attempts, long record) {}
 
     /**
      * What an owner tells operators and its successor. Other writers may drop these members, and a wrong one is ignored.
      *
      * @param waiting why the handler is unavailable; empty if it is not
      * @param takeOvers the parallel owners that have followed a silent one since the position last moved
+     * @param inARow the entries that were set aside since the last handled one, if the consumer has a limit for those
      */
-    record Remarks(String waiting, int takeOvers) {
-        static final Remarks NONE = new Remarks("", 0);
+    record Remarks(String waiting, List<Failing> failing, int takeOvers, int inARow) {
+        static final Remarks NONE = new Remarks("", List.of(), 0, 0);
 
-        /** As JSON, a character takes at most two. The server accepts a position of 2,000. */
+        static final int MAX_FAILING = 10;
+
         private static final int MAX_CHARACTERS = 300;
 
         private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]+");
@@ -76,68 +92,31 @@ record StoredPosition(
         }
     }
 
-    StoredPosition(
-            String streams,
-            long next,
-            long generation,
-            String owner,
-            long leaseMs,
-            long serial,
-            int attempts,
-            Setbacks setbacks) {
-        this(streams, next, generation, owner, leaseMs, serial, attempts, setbacks, Remarks.NONE);
-    }
-
     /** A position that no instance has stored. */
     static StoredPosition initial(String streams, long next, long generation, String owner, Setbacks setbacks) {
-        return new StoredPosition(streams, next, generation, owner, 0, 0, 0, setbacks);
-    }
-
-    /** @param generation of the next consumer with this name */
-    static StoredPosition deleted(long generation, long end) {
-        return initial("", 0, generation, "", Setbacks.dismissedBelow(end));
+        return new StoredPosition(streams, next, generation, owner, 0, 0, 0, setbacks, Remarks.NONE);
     }
 
     boolean isDeleted() {
         return streams.isEmpty();
     }
 
-    /** Returns this position as an operator changes it. */
-    StoredPosition with(Setbacks changed) {
-        return new StoredPosition(streams, next, generation, owner, leaseMs, 0, attempts, changed, remarks);
-    }
-
-    /** An entry that is no position, and so stops all instances. The newest position is at {@code from} or behind it. */
-    static String hold(long from) {
-        return ClientJson.newObject().add(HOLD, from).build().toString();
-    }
-
-    /** Returns the offset in a {@link #hold}; empty for any other entry. */
-    static Optional<Long> heldFrom(FeedEvent.Entry entry) {
-        return object(entry.message())
-                .filter(json -> json.size() == 1 && json.get(HOLD) instanceof JsonNumber)
-                .map(json -> json.getJsonNumber(HOLD).longValue())
-                .filter(from -> from >= 0 && from <= entry.offset());
-    }
-
-    /** @return empty if {@link #require} fails */
-    static Optional<StoredPosition> parse(long offset, String message) {
-        try {
-            return Optional.of(require(offset, message));
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+    RetryPlan plan() {
+        return setbacks.plan();
     }
 
     /** @throws IllegalArgumentException if the entry is not a position, or points beyond itself, as it may in a copy of a log */
     static StoredPosition require(long offset, String message) {
-        JsonObject json = object(message).orElseThrow(() -> new IllegalArgumentException("not a JSON object"));
-        if (json.containsKey(HOLD)) {
+        JsonObject json = ClientJson.structure(message)
+                .filter(JsonObject.class::isInstance)
+                .map(JsonObject.class::cast)
+                .orElseThrow(() -> new IllegalArgumentException("not a JSON object"));
+        if (json.containsKey("hold")) {
             throw new IllegalArgumentException("a command is changing it; if that command has failed, repeat it");
         }
         long generation = number(json, "generation", Long.MAX_VALUE);
         if (JsonValue.TRUE.equals(json.get("deleted"))) {
-            return deleted(generation, number(json, "retried", offset));
+            return initial("", 0, generation, "", Setbacks.dismissedBelow(number(json, RETRIED, offset)));
         }
         String streams = json.getString("streams", "");
         if (!Assignment.isSelection(streams)) {
@@ -147,8 +126,6 @@ record StoredPosition(
             throw new IllegalArgumentException("\"next\" is missing");
         }
         String owner = owner(json);
-        long retried = number(json, "retried", offset);
-        long retryUntil = number(json, "retryUntil", offset);
         return new StoredPosition(
                 streams,
                 number(json, "next", offset),
@@ -156,21 +133,25 @@ record StoredPosition(
                 owner,
                 owner.isEmpty() ? 0 : number(json, "leaseMs", ConsumerOptions.MAX_LEASE.toMillis()),
                 owner.isEmpty() ? 0 : number(json, "serial", Long.MAX_VALUE),
-                (int) number(json, "attempts", Integer.MAX_VALUE),
-                new Setbacks(
-                        number(json, "failed", offset),
-                        retried,
-                        retryUntil > retried ? retryUntil : 0,
-                        number(json, "lostBelow", offset)),
-                owner.isEmpty()
-                        ? Remarks.NONE
-                        : new Remarks(json.getString("waiting", ""), json.getInt("takeOvers", 0)));
+                (int) number(json, ATTEMPTS, Integer.MAX_VALUE),
+                setbacks(json, offset),
+                new Remarks(
+                        owner.isEmpty() ? "" : json.getString("waiting", ""),
+                        failing(json),
+                        owner.isEmpty() ? 0 : json.getInt("takeOvers", 0),
+                        Math.max(0, json.getInt("inARow", 0))));
     }
 
-    private static Optional<JsonObject> object(String message) {
-        return ClientJson.structure(message)
-                .filter(JsonObject.class::isInstance)
-                .map(JsonObject.class::cast);
+    private static Setbacks setbacks(JsonObject json, long offset) {
+        return new Setbacks(
+                number(json, "failed", offset),
+                new RetryPlan(
+                        number(json, RETRIED, offset),
+                        offsets(json, "closed", offset),
+                        number(json, "retryUntil", offset),
+                        offsets(json, "retryOnly", offset)),
+                number(json, "lostBelow", offset),
+                offsets(json, "aside", offset).tailSet(number(json, "next", offset), true));
     }
 
     private static String owner(JsonObject json) {
@@ -187,40 +168,91 @@ record StoredPosition(
 
     /** @return 0 if the member is missing */
     private static long number(JsonObject json, String name, long most) {
-        if (!json.containsKey(name)) {
-            return 0;
-        }
-        String digits = json.get(name).toString();
-        if (!digits.matches("[0-9]{1,18}") || Long.parseLong(digits) > most) {
+        long number = json.containsKey(name) ? number(json.get(name)) : 0;
+        if (number < 0 || number > most) {
             throw new IllegalArgumentException(
                     "\"" + name + "\" must be a whole number from 0" + (most == Long.MAX_VALUE ? "" : " to " + most));
         }
-        return Long.parseLong(digits);
+        return number;
+    }
+
+    /** @return -1 unless the value is a whole number from 0 */
+    private static long number(JsonValue value) {
+        String digits = String.valueOf(value);
+        return DIGITS.matcher(digits).matches() ? Long.parseLong(digits) : -1;
+    }
+
+    /** Anything else in a list is ignored, which at worst repeats an entry. */
+    private static NavigableSet<Long> offsets(JsonObject json, String name, long below) {
+        NavigableSet<Long> found = new TreeSet<>();
+        values(json, name)
+                .map(StoredPosition::number)
+                .filter(one -> one >= 0 && one < below)
+                .forEach(found::add);
+        return found;
+    }
+
+    private static List<Failing> failing(JsonObject json) {
+        return values(json, "failing")
+                .filter(JsonObject.class::isInstance)
+                .map(JsonValue::asJsonObject)
+                .map(one -> new Failing(
+                        number(one.get("offset")), number(one.get(ATTEMPTS)), Math.max(0, number(one.get("record")))))
+                .toList();
+    }
+
+    private static Stream<JsonValue> values(JsonObject json, String name) {
+        return json.get(name) instanceof JsonArray values ? values.stream() : Stream.empty();
     }
 
     String toJson() {
-        JsonObjectBuilder json = isDeleted()
-                ? ClientJson.newObject().add("deleted", true)
-                : ClientJson.newObject().add("streams", streams).add("next", next);
-        json.add("generation", generation);
+        JsonObjectBuilder json =
+                ClientJson.newObject().add("streams", streams).add("next", next).add("generation", generation);
         if (!owner.isEmpty()) {
-            json.add("owner", owner).add("leaseMs", leaseMs).add("serial", serial);
+            json.add("owner", owner)
+                    .add("leaseMs", leaseMs)
+                    .add("serial", serial)
+                    .add("aware", owner);
             addUnlessZero(json, "takeOvers", remarks.takeOvers());
             if (!remarks.waiting().isEmpty()) {
                 json.add("waiting", remarks.waiting());
             }
         }
-        addUnlessZero(json, "attempts", attempts);
+        addUnlessZero(json, ATTEMPTS, attempts);
+        addUnlessZero(json, "inARow", remarks.inARow());
         addUnlessZero(json, "failed", setbacks.failed());
-        addUnlessZero(json, "retried", setbacks.retried());
-        addUnlessZero(json, "retryUntil", setbacks.retryUntil());
+        addUnlessZero(json, RETRIED, plan().retried());
+        addUnlessZero(json, "retryUntil", plan().retryUntil());
         addUnlessZero(json, "lostBelow", setbacks.lostBelow());
+        addUnlessEmpty(json, "aside", setbacks.aside());
+        addUnlessEmpty(json, "closed", plan().closed());
+        addUnlessEmpty(json, "retryOnly", plan().retryOnly());
+        if (!remarks.failing().isEmpty()) {
+            json.add("failing", failingJson());
+        }
         return json.build().toString();
+    }
+
+    private JsonArrayBuilder failingJson() {
+        JsonArrayBuilder all = ClientJson.newArray();
+        for (Failing one : remarks.failing()) {
+            JsonObjectBuilder json =
+                    ClientJson.newObject().add("offset", one.offset()).add(ATTEMPTS, one.attempts());
+            addUnlessZero(json, "record", one.record());
+            all.add(json);
+        }
+        return all;
     }
 
     private static void addUnlessZero(JsonObjectBuilder json, String name, long value) {
         if (value != 0) {
             json.add(name, value);
+        }
+    }
+
+    private static void addUnlessEmpty(JsonObjectBuilder json, String name, Collection<Long> offsets) {
+        if (!offsets.isEmpty()) {
+            json.add(name, ClientJson.numbers(offsets));
         }
     }
 }

@@ -7,9 +7,11 @@ import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.logging.Level;
 
 /**
@@ -24,11 +26,14 @@ interface Surroundings {
     /** Returns the time since 1970, by a clock that may be wrong. */
     long wallClockMs();
 
-    /** Asks the running calls of the handler to end. */
-    void interruptHandler();
+    /** Asks a running call of the handler to end. */
+    void interruptHandler(Attempt attempt);
 
-    /** Asks the log about an entry, and runs the action if the entry is erased. A failed request has no effect. */
-    void ifErased(FeedEvent.Entry entry, Runnable action);
+    /** Reads entries again, linearizably, to find the erased ones. */
+    void reread(String streams, Bookmark from, int most, Consumer<Reread> answer, Runnable failure);
+
+    /** Sends the errors of failing entries to the primary, by their offsets. Gets no answer, and may be lost. */
+    void reportErrors(Map<Long, String> errors);
 
     /** Reads the newest entry of the position's stream, linearizably. */
     void readPosition(Consumer<FeedPage> answer, Consumer<Failure> failure);
@@ -54,8 +59,19 @@ interface Surroundings {
     /** @param cause {@code null} for none */
     void report(Level level, String text, Throwable cause);
 
+    /**
+     * The answer of {@link #reread}.
+     *
+     * @param end the answer covers the entries below this offset
+     * @param committed the end of the log
+     */
+    record Reread(long end, long committed, LongPredicate isErased) {}
+
     /** Receives the events of a subscription. */
     interface Reader {
+
+        /** Returns whether the reader needs the entry of a record in {@code failed:NAME}. Any thread may call this method. */
+        boolean wants(long record);
 
         /** Returns whether {@link #accept} may be called. */
         boolean hasRoom();

@@ -258,7 +258,9 @@ public final class HttpTransport implements Transport {
             int node, NodeRequest request, String accepted, BearerToken bearer, Runnable progress) {
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(nodes.get(node) + request.path()))
                 .header("Accept", accepted);
-        if (request.isAppend()) {
+        if (request.isDeletion()) {
+            builder.DELETE();
+        } else if (request.isAppend()) {
             builder.header("Content-Type", request.type())
                     .POST(new Upload(BodyPublishers.ofByteArray(request.body()), progress));
             if (!request.key().isEmpty()) {

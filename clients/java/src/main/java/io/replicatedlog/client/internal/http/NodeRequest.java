@@ -30,6 +30,8 @@ public record NodeRequest(
 
     public static final String LINES = "application/x-ndjson";
 
+    public static final String CONSUMERS = "/api/v1/consumers";
+
     public static NodeRequest read(String path) {
         return read(path, "");
     }
@@ -42,6 +44,20 @@ public record NodeRequest(
     public static NodeRequest change(String path, byte[] json) {
         return new NodeRequest(
                 path, "", OptionalLong.empty(), false, OptionalLong.empty(), "", "application/json", json);
+    }
+
+    /** As {@link #change}, with the method DELETE. */
+    public static NodeRequest deletion(String path) {
+        return new NodeRequest(path, "", OptionalLong.empty(), false, OptionalLong.empty(), "", "", new byte[0]);
+    }
+
+    public boolean isDeletion() {
+        return isAppend() && type.isEmpty();
+    }
+
+    /** Returns whether this is a request about consumers. A node's 404 is then final, and a repeated change could differ from the first one. */
+    public boolean isOfConsumers() {
+        return path.startsWith(CONSUMERS);
     }
 
     public boolean isAppend() {

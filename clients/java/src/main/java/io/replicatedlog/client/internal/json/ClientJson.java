@@ -1,5 +1,6 @@
 package io.replicatedlog.client.internal.json;
 
+import jakarta.json.JsonArrayBuilder;
 import jakarta.json.JsonBuilderFactory;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
@@ -11,6 +12,7 @@ import jakarta.json.spi.JsonProvider;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParserFactory;
 import java.io.StringReader;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 
@@ -80,6 +82,16 @@ public final class ClientJson {
 
     public static JsonObjectBuilder newObject() {
         return factories().builders().createObjectBuilder();
+    }
+
+    public static JsonArrayBuilder newArray() {
+        return factories().builders().createArrayBuilder();
+    }
+
+    public static JsonArrayBuilder numbers(Collection<Long> numbers) {
+        JsonArrayBuilder array = newArray();
+        numbers.forEach(number -> array.add(number.longValue()));
+        return array;
     }
 
     /** @throws JsonException if the text is not a JSON object */

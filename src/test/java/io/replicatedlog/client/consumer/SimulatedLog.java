@@ -5,7 +5,9 @@ import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import io.replicatedlog.client.consumer.Surroundings.Failure;
+import io.replicatedlog.log.Erasure;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,13 +27,15 @@ final class SimulatedLog {
 
     final Set<Runnable> followers = new CopyOnWriteArraySet<>();
 
+    final Set<Long> erased = new HashSet<>();
+
     String id = "log-0";
     int start;
 
     /** The failure of every append; {@code null} for none. */
     Failure.Kind refusal;
 
-    /** The last time at which a position followed no other one, so that an earlier owner was not fenced. */
+    /** The last time at which a position followed no other one, or a deletion, so that an earlier owner was not fenced. */
     long unfencedMs;
 
     /** The periods in which the log answers no request, as pairs of times. */
@@ -48,7 +52,8 @@ final class SimulatedLog {
     }
 
     long append(String stream, String message) {
-        if (stream.equals(BILLING.positionStream()) && position().isEmpty()) {
+        if (stream.equals(BILLING.positionStream())
+                && position().filter(last -> !last.isDeleted()).isEmpty()) {
             unfencedMs = time.nowMs();
         }
         entries.add(new Entry(id, end(), 0, time.nowMs(), stream, message));
@@ -74,9 +79,8 @@ final class SimulatedLog {
     Optional<StoredPosition> position() {
         for (int offset = end() - 1; offset >= start; offset--) {
             Entry entry = entries.get(offset);
-            if (entry.stream().equals(BILLING.positionStream())
-                    && StoredPosition.heldFrom(entry).isEmpty()) {
-                return StoredPosition.parse(offset, entry.message());
+            if (entry.stream().equals(BILLING.positionStream()) && !isHold(entry)) {
+                return parse(offset, entry.message());
             }
         }
         return Optional.empty();
@@ -93,16 +97,36 @@ final class SimulatedLog {
         }
     }
 
-    /** Returns the offsets of the kept records in {@code failed:NAME} from an offset on. */
-    List<Long> records(long from) {
-        return of(BILLING.failedStream())
-                .map(Entry::offset)
-                .filter(offset -> offset >= Math.max(from, start))
-                .toList();
+    static boolean isHold(Entry entry) {
+        return entry.message().startsWith("{\"hold\":");
+    }
+
+    /** Returns whether the consumer has to handle the entry at an offset. */
+    boolean isOrder(long offset) {
+        return entries.get((int) offset).stream().startsWith("order-") && !erased.contains(offset);
+    }
+
+    /** Returns whether the log still has the entry of an attempt, which may be from before a restore. */
+    boolean descendsFrom(Attempt attempt) {
+        return attempt.offset() < end() && entries.get((int) attempt.offset()).timestamp() == attempt.timestamp();
     }
 
     static StoredPosition parse(Entry entry) {
-        return StoredPosition.parse(entry.offset(), entry.message()).orElseThrow();
+        return StoredPosition.require(entry.offset(), entry.message());
+    }
+
+    /** @return empty for an invalid position */
+    static Optional<StoredPosition> parse(long offset, String message) {
+        try {
+            return Optional.of(StoredPosition.require(offset, message));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    void erase(long offset) {
+        erased.add(offset);
+        append(Erasure.STREAM, Erasure.ofEntry(offset).message(""));
     }
 
     FeedPage readLast() {
@@ -123,38 +147,17 @@ final class SimulatedLog {
         return lastPosition().filter(last -> last.offset() >= expected.offset()).map(last -> Failure.Kind.MOVED);
     }
 
-    void rewind(long offset) {
-        store(Consumers.rewound(BILLING.name(), readLast(), position(), Optional.of(BILLING.streams()), offset));
-    }
-
-    void retry() {
-        position().ifPresent(stored -> {
-            List<Long> records = records(stored.setbacks().retried());
-            store(Consumers.retrying(
-                    stored,
-                    records.isEmpty()
-                            ? Consumers.Records.NONE
-                            : new Consumers.Records(
-                                    records.size(), records.get(0), records.get(records.size() - 1) + 1),
-                    start));
-        });
-    }
-
-    void dismiss() {
-        position().ifPresent(stored -> store(Consumers.dismissed(stored, readLast())));
-    }
-
     /** Trims, and appends a trimmed position again, as the primary does. */
     void trimAndKeep(int before) {
-        Optional<StoredPosition> known = position();
+        Optional<Entry> known = lastPosition()
+                .filter(last -> parse(last.offset(), last.message())
+                        .filter(one -> !one.isDeleted())
+                        .isPresent());
         start = before;
         if (lastPosition().isEmpty()) {
-            known.ifPresent(stored -> store(stored.with(stored.setbacks())));
+            known.ifPresent(
+                    last -> append(last.stream(), last.message().replaceFirst("\"serial\":\\d+", "\"serial\":0")));
         }
-    }
-
-    void store(StoredPosition position) {
-        append(BILLING.positionStream(), position.toJson());
     }
 
     /** Makes a new log of the entries below an offset. */

@@ -8,7 +8,9 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.consumer.Attempt.Output;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -45,8 +47,8 @@ final class SimulatedInstance implements Surroundings {
     /** Calls {@link #finish}, at once or later. A synchronous handler also delays {@link ConsumerRules#returned}. */
     BiConsumer<SimulatedInstance, Attempt> handler = (self, attempt) -> self.finish(attempt, 0, true);
 
-    /** The simulated log has no erasures, so a scenario names the erased offsets here. */
-    final List<Long> erased = new ArrayList<>();
+    /** Set for an instance that drops the members which release 0.5.0 does not know. */
+    boolean isOlder;
 
     Network network = Network.SOUND;
     boolean isAsync;
@@ -59,7 +61,7 @@ final class SimulatedInstance implements Surroundings {
     private final Timeline time;
     private final SimulatedLog log;
     private final ConsumerInvariants invariants;
-    private long wakeMs = ConsumerRules.NEVER;
+    private long wakeMs = Alarm.NEVER;
 
     SimulatedInstance(
             String name, ConsumerOptions options, Timeline time, SimulatedLog log, ConsumerInvariants invariants) {
@@ -89,7 +91,7 @@ final class SimulatedInstance implements Surroundings {
         long dueMs = rules.advance();
         if (dueMs < wakeMs) {
             wakeMs = dueMs;
-            after(dueMs - nowMs(), () -> wakeMs = wakeMs == dueMs ? ConsumerRules.NEVER : wakeMs);
+            after(dueMs - nowMs(), () -> wakeMs = wakeMs == dueMs ? Alarm.NEVER : wakeMs);
         }
         if (rules.canDeliver()) {
             after(0, this::deliver);
@@ -147,13 +149,13 @@ final class SimulatedInstance implements Surroundings {
     }
 
     /** Ends an attempt after a time, because the handler is unavailable. */
-    void findUnavailable(Attempt attempt, long durationMs) {
+    void findUnavailable(Attempt attempt, long durationMs, long askedMs) {
         after(durationMs, () -> {
             invariants.foundUnavailable(this, attempt);
             if (!isAsync) {
                 rules.returned(attempt);
             }
-            answer(0, () -> rules.await(attempt, "no database"));
+            answer(0, () -> rules.await(attempt, "no database", askedMs));
         });
     }
 
@@ -183,14 +185,20 @@ final class SimulatedInstance implements Surroundings {
     }
 
     @Override
-    public void interruptHandler() {
+    public void interruptHandler(Attempt attempt) {
         onInterrupt.run();
     }
 
     @Override
     public void readPosition(Consumer<FeedPage> answer, Consumer<Failure> failure) {
         atLog(() -> {
-            FeedPage page = log.readLast();
+            FeedPage last = log.readLast();
+            FeedPage page = new FeedPage(
+                    last.entries().stream().map(this::asKnown).toList(),
+                    last.next(),
+                    false,
+                    last.start(),
+                    last.committed());
             if (network.fails()) {
                 fail(failure, Failure.Kind.UNKNOWN);
             } else {
@@ -200,10 +208,38 @@ final class SimulatedInstance implements Surroundings {
     }
 
     @Override
-    public void ifErased(FeedEvent.Entry entry, Runnable action) {
-        if (erased.contains(entry.offset())) {
-            after(1, action);
+    public void reread(String streams, Bookmark from, int most, Consumer<Reread> answer, Runnable failure) {
+        atLog(() -> {
+            long end = log.entries.stream()
+                    .skip(from.offset())
+                    .filter(entry -> entry.stream().startsWith(streams.replace("*", "")))
+                    .skip(most)
+                    .mapToLong(FeedEvent.Entry::offset)
+                    .findFirst()
+                    .orElse(log.end());
+            Reread page = new Reread(end, log.end(), Set.copyOf(log.erased)::contains);
+            boolean fails = network.fails() || !from.logId().equals(log.id);
+            after(network.delayMs(), fails ? failure : () -> answer.accept(page));
+        });
+    }
+
+    @Override
+    public void reportErrors(Map<Long, String> errors) {
+        if (!isOlder && !network.fails()) {
+            atLog(() -> invariants.operator.report(errors));
         }
+    }
+
+    private String asKnown(String position) {
+        return isOlder
+                ? position.replaceAll(
+                        ",\"(aware\":\"[^\"]*\"|inARow\":\\d+|(aside|closed|retryOnly|failing)\":\\[[^]]*])", "")
+                : position;
+    }
+
+    private FeedEvent.Entry asKnown(FeedEvent.Entry entry) {
+        return new FeedEvent.Entry(
+                entry.logId(), entry.offset(), 0, entry.timestamp(), entry.stream(), asKnown(entry.message()));
     }
 
     /** A late answer is also what a repeated key gets: the first outcome, whatever has happened since. */
@@ -220,9 +256,9 @@ final class SimulatedInstance implements Surroundings {
         atLog(() -> {
             Optional<Failure.Kind> refusal = log.check(output, expected);
             if (refusal.isEmpty()) {
-                invariants.storing(this, output, position);
+                invariants.storing(this, output, asKnown(position));
                 output.forEach(one -> log.append(one.stream(), one.message()));
-                long offset = log.append(BILLING.positionStream(), position);
+                long offset = log.append(BILLING.positionStream(), asKnown(position));
                 if (!timesOut) {
                     answer(network.delayMs(), () -> answer.accept(offset));
                 }
@@ -282,8 +318,8 @@ final class SimulatedInstance implements Surroundings {
                 }
             }
             while (next < end && reader.hasRoom()) {
-                FeedEvent.Entry entry = log.entries.get(next++);
-                boolean isOurs = entry.stream().startsWith(prefix);
+                FeedEvent.Entry entry = asKnown(log.entries.get(next++));
+                boolean isOurs = entry.stream().startsWith(prefix) && !log.erased.contains(entry.offset());
                 FeedEvent event = isOurs ? entry : new FeedEvent.Progress(entry.bookmark());
                 FeedEvent.Entry toHandle = !isOurs
                         ? null

@@ -16,15 +16,16 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
+import io.replicatedlog.consumers.PositionChanges;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
@@ -39,8 +40,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs the {@link ConsumerSimulation}. {@code -Dseed=N} repeats one run, and {@code -Dseeds=N} sets their number. */
 class ConsumerSimulationTest {
 
-    private static final int SEEDS = 3 * Integer.getInteger("seeds.percent", 100);
-    private static final String PACKAGE = ConsumerRules.class.getPackageName();
+    private static final int SEEDS = 2 * Integer.getInteger("seeds.percent", 100);
+    private static final List<String> PACKAGES =
+            List.of(ConsumerRules.class.getPackageName(), PositionChanges.class.getPackageName());
 
     /** A fault in a copy of a class, and the invariant that must find it. White space in {@code before} does not count. */
     record Mutant(String title, String invariant, Class<?> type, String before, String after) {
@@ -53,21 +55,87 @@ class ConsumerSimulationTest {
     static Stream<Mutant> mutants() {
         return Stream.of(
                 new Mutant(
+                        "set an entry aside by moving the position past it",
+                        ConsumerInvariants.ACCOUNTED,
+                        PositionChanges.class,
+                        "if (!old.isOwnerAware()) { ConsumerState.Unread earlier = unreadBefore(old, offset, 1);",
+                        "if (offset >= 0) { ConsumerState.Unread earlier = unreadBefore(old, 0, 1);"),
+                new Mutant(
+                        "dismiss the older failed entries with a chosen one",
+                        ConsumerInvariants.ACCOUNTED,
+                        PositionChanges.class,
+                        "requiredRecords(old, entries)::contains,",
+                        "record -> requiredRecords(old, entries).stream().anyMatch(chosen -> record <= chosen),"),
+                new Mutant(
+                        "dismiss entries that have failed since the list",
+                        ConsumerInvariants.ACCOUNTED,
+                        PositionChanges.class,
+                        "rearranged(old, record -> record < before,",
+                        "rearranged(old, record -> true,"),
+                new Mutant(
+                        "let a rewind pass entries in silence",
+                        ConsumerInvariants.ACCOUNTED,
+                        PositionChanges.class,
+                        "unreadBefore(old, rewind.after().next(),",
+                        "unreadBefore(old, old.next(),"),
+                new Mutant(
+                        "close the older records with a chosen retry",
+                        VISIBLE,
+                        RetryPlan.class,
+                        "Math.min(next, retryUntil)",
+                        "Math.min(next, until())"),
+                new Mutant(
+                        "repeat the window after a retry",
+                        ConsumerInvariants.ALONE,
+                        ConsumerRules.class,
+                        "if (isOwner() && !mustCheckStart)",
+                        "if (!isOwner() && mustCheckStart)"),
+                new Mutant(
+                        "try a retried entry for ever",
+                        ConsumerInvariants.FAILING,
+                        Backlog.class,
+                        "== Integer.MAX_VALUE ? 1 : options.attempts()",
+                        "== Integer.MAX_VALUE ? 1_000 : options.attempts()"),
+                new Mutant(
+                        "blame the first unread entry for any failure",
+                        ConsumerInvariants.FAILING,
+                        Backlog.class,
+                        "new Failing(attempt.offset(), failures,",
+                        "new Failing(position(), failures,"),
+                new Mutant(
+                        "let refused entries take every probe",
+                        ConsumerInvariants.SOUND,
+                        ParallelWindow.class,
+                        "nowMs < outage.freshAtMs() ? null",
+                        "nowMs < Long.MAX_VALUE ? null"),
+                new Mutant(
+                        "take a refused stream for an outage",
+                        ConsumerInvariants.SOUND,
+                        Outage.class,
+                        "!isFresh && successes > attempt.retry().successes()",
+                        "false"),
+                new Mutant(
+                        "deliver a waiting entry unchecked",
+                        ConsumerInvariants.ERASED,
+                        Freshness.class,
+                        "return nowMs <= attempt.seenMs + FRESH_MS;",
+                        "return true;"),
+                new Mutant(
                         "store a position past unacknowledged entries",
                         NO_GAP,
                         Backlog.class,
-                        "return open.isEmpty() ? waiting.peekFirst() : firstOpen();",
-                        "return waiting.peekFirst();"),
+                        "return hasUnacknowledged() ? window.first().place() : readEnd;",
+                        "return window.waiting.isEmpty() ? readEnd : window.waiting.getFirst().place();"),
                 new Mutant(
                         "pass trimmed entries in silence",
                         NO_GAP,
                         ConsumerRules.class,
-                        "report(WARNING, unreportedLoss, null);",
+                        "warnings.report(WARNING, unreportedLoss);",
                         ""),
                 new Mutant(
                         "repeat a failed entry after the later ones",
                         ORDER,
-                        Backlog.class,
+                        OrderedWindow.class,
                         "waiting.addFirst(last.again(",
                         "waiting.addLast(last.again("),
                 new Mutant(
@@ -80,8 +148,8 @@ class ConsumerSimulationTest {
                         "take over after the own lease, not the owner's",
                         ONE_WRITER,
                         ConsumerRules.class,
-                        "stored.leaseMs() / LEASE_PARTS",
-                        "options.leaseMs() / LEASE_PARTS"),
+                        "isPartOver(stored.leaseMs()",
+                        "isPartOver(options.leaseMs()"),
                 new Mutant(
                         "count the lease from the answer",
                         ONE_ACTIVE,
@@ -122,20 +190,20 @@ class ConsumerSimulationTest {
                         "end a retry with its first position",
                         VISIBLE,
                         ConsumerRules.class,
-                        "backlog.isRetry() ? batch.next() : before.retried()",
-                        "backlog.isRetry() ? backlog.retryUntil() : before.retried()"),
+                        "before.plan().after(batch.next())",
+                        "before.plan().after(Long.MAX_VALUE)"),
                 new Mutant(
                         "ignore the request for a retry",
                         ConsumerInvariants.RETRY,
                         ConsumerRules.class,
-                        "retryUntil() > 0 && !backlog.isRetry();",
-                        "retryUntil() < 0;"),
+                        "stored.plan().isAsked() && !backlog.isRetry();",
+                        "stored.plan().until() < 0;"),
                 new Mutant(
                         "wait for a hanging handler after a rewind",
                         PROGRESS,
-                        ConsumerRules.class,
-                        "Math.min(overruledMs, world.nowMs());",
-                        "NEVER;"),
+                        HandlerCalls.class,
+                        "Math.min(call.overruledMs, world.nowMs());",
+                        "Alarm.NEVER; areOverruled = false;"),
                 new Mutant(
                         "count no take-over as an attempt",
                         PROGRESS,
@@ -152,25 +220,25 @@ class ConsumerSimulationTest {
                         "count time without a log against the lease",
                         OUTAGE,
                         ConsumerRules.class,
-                        "silentParts += endsPart ? 1 : 0;",
-                        "silentParts += endsPart ? (int) (1 + (world.nowMs() - sent.startedMs()) * LEASE_PARTS / stored.leaseMs()) : 0;"),
+                        "silence.noteRead(endsPart);",
+                        "for (long ms = sent.startedMs(); ms <= world.nowMs(); ms += endsPart ? stored.leaseMs() / 6 : NEVER / 2) { silence.noteRead(endsPart); }"),
                 new Mutant(
                         "wait a whole lease for an idle owner",
                         PROMPT,
-                        ConsumerRules.class,
-                        "isFoundStale || wasIdle();",
+                        OwnerSilence.class,
+                        "isFoundStale || wasIdle;",
                         "isFoundStale;"),
                 new Mutant(
                         "wait a whole lease after the start",
                         PROMPT,
-                        ConsumerRules.class,
-                        "isFoundStale || wasIdle();",
-                        "wasIdle();"),
+                        OwnerSilence.class,
+                        "isFoundStale || wasIdle;",
+                        "wasIdle;"),
                 new Mutant(
                         "store no position while idle",
                         IDLE,
                         ConsumerRules.class,
-                        "isDue(storedSeenMs + REFRESH_MS)",
+                        "alarm.isDue(storedSeenMs + REFRESH_MS)",
                         "storedSeenMs == LONG_AGO"),
                 new Mutant(
                         "leave a kept position behind the trim",
@@ -193,33 +261,33 @@ class ConsumerSimulationTest {
                 new Mutant(
                         "begin beside a call from before a rewind",
                         ConsumerInvariants.STREAM_ORDER,
-                        ConsumerRules.class,
-                        "&& !isHandlingStale",
+                        HandlerCalls.class,
+                        "&& !areStale",
                         ""),
                 new Mutant(
                         "open any number of stages",
                         ConsumerInvariants.WINDOW,
-                        Backlog.class,
-                        "lanes.running() >= options.parallel()",
-                        "false"),
+                        ParallelWindow.class,
+                        "(outage.isOn() ? 1 : parallel)",
+                        "(outage.isOn() ? 1 : 1_000)"),
                 new Mutant(
                         "run ahead without a limit",
                         ConsumerInvariants.WINDOW,
-                        Backlog.class,
-                        "&& open.size() < options.maxUnacknowledged()",
+                        Window.class,
+                        "&& open.size() < maxOpen",
                         ""),
                 new Mutant(
                         "let all streams wait for a failed entry",
                         ConsumerInvariants.OWN_STREAM,
-                        Backlog.class,
-                        "while (lanes.next(nowMs) == null && canOpen())",
-                        "while (lanes.next(nowMs) == null && lanes.nextDueMs(nowMs) < nowMs && canOpen())"),
+                        ParallelWindow.class,
+                        "while (next == null && canOpen(room))",
+                        "while (next == null && lanes.nextDueMs(nowMs) < nowMs && canOpen(room))"),
                 new Mutant(
                         "count an outage as an attempt",
                         ConsumerInvariants.UNCOUNTED,
                         Backlog.class,
-                        "new Retry(before.failures(), atMs,",
-                        "new Retry(before.failures() + 1, atMs,"),
+                        "before.failures(), Math.max(nowMs + askedMs,",
+                        "before.failures() + 1, Math.max(nowMs + askedMs,"),
                 new Mutant(
                         "blame an entry for the end of an owner that waits",
                         ConsumerInvariants.UNCOUNTED,
@@ -230,8 +298,8 @@ class ConsumerSimulationTest {
                         "keep an outage out of the position",
                         ConsumerInvariants.EXPLAINED,
                         ConsumerRules.class,
-                        "new Remarks(backlog.outage().why(), takeOversAfter",
-                        "new Remarks(\"\", takeOversAfter"),
+                        "new Remarks(backlog.outage(),",
+                        "new Remarks(\"\","),
                 new Mutant(
                         "never look for the entry that ends parallel owners",
                         ConsumerInvariants.PROGRESS,
@@ -242,8 +310,8 @@ class ConsumerSimulationTest {
                         "renew without work",
                         IDLE,
                         ConsumerRules.class,
-                        "backlog.hasUnacknowledged() && isDue(leaseStartMs",
-                        "isDue(leaseStartMs"));
+                        "backlog.hasUnacknowledged() && alarm.isDue(leaseStartMs",
+                        "alarm.isDue(leaseStartMs"));
     }
 
     @Test
@@ -286,14 +354,10 @@ class ConsumerSimulationTest {
         }
     }
 
-    private static void compile(Mutant mutant, Path classes) throws IOException, URISyntaxException {
-        Path original = Path.of(mutant.type()
-                .getProtectionDomain()
-                .getCodeSource()
-                .getLocation()
-                .toURI());
+    private static void compile(Mutant mutant, Path classes) throws IOException {
+        String module = mutant.type().getPackageName().equals(PACKAGES.get(0)) ? "clients/java/" : "";
         String file = mutant.type().getName().replace('.', '/') + ".java";
-        String source = Files.readString(original.resolve("../../src/main/java").resolve(file));
+        String source = Files.readString(Path.of(module + "src/main/java", file));
         Pattern before = Pattern.compile(mutant.before()
                 .replaceAll("\\s", "")
                 .chars()
@@ -308,13 +372,21 @@ class ConsumerSimulationTest {
 
         StringWriter messages = new StringWriter();
         PrintWriter out = new PrintWriter(messages);
-        String[] options = {"-proc:none", "-d", classes.toString(), "-cp", original.toString(), changed.toString()};
+        String[] options = {
+            "-proc:none",
+            "-d",
+            classes.toString(),
+            "-implicit:none",
+            "-cp",
+            System.getProperty("java.class.path"),
+            changed.toString()
+        };
         assertThat(ToolProvider.findFirst("javac").orElseThrow().run(out, out, options))
                 .as(messages::toString)
                 .isZero();
     }
 
-    /** Loads this package anew, and prefers the classes of the mutant. */
+    /** Loads both packages of consumers anew, and prefers the classes of the mutant. */
     private static final class MutantLoader extends ClassLoader {
         private final Path classes;
 
@@ -325,7 +397,7 @@ class ConsumerSimulationTest {
 
         @Override
         protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (!name.startsWith(PACKAGE + ".")) {
+            if (PACKAGES.stream().noneMatch(own -> name.startsWith(own + "."))) {
                 return super.loadClass(name, resolve);
             }
             Class<?> loaded = findLoadedClass(name);

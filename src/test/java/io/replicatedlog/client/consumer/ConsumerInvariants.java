@@ -36,6 +36,12 @@ final class ConsumerInvariants {
     static final String BLAME = "only the entry that a position names is blamed for the end of an owner";
     static final String NO_FALSE_LOSS = "a running consumer stays ahead of a trim";
 
+    static final String ACCOUNTED = "each entry is handled, failed, or skipped by a command that said so";
+    static final String ALONE = "a change of one entry touches no other one";
+    static final String FAILING = "an operator sees the entries that really fail";
+    static final String SOUND = "a sound stream makes progress";
+    static final String ERASED = "an entry that has waited is not delivered after its erasure";
+
     /** The stream to which handlers append the offsets of their entries. */
     static final String BILLS = "bills";
 
@@ -43,6 +49,12 @@ final class ConsumerInvariants {
 
     private final Timeline time;
     private final SimulatedLog log;
+
+    final EntryAccounts accounts;
+    final SimulatedOperator operator;
+
+    /** The entries that have had any result but a stored success, as instance and offset. */
+    private final Set<String> troubled = new HashSet<>();
 
     /** The latest attempt at each entry, unless it has failed and must be repeated. */
     private final Map<Key, Attempt> unfailed = new HashMap<>();
@@ -61,6 +73,8 @@ final class ConsumerInvariants {
     ConsumerInvariants(Timeline time, SimulatedLog log) {
         this.time = time;
         this.log = log;
+        this.accounts = new EntryAccounts(log);
+        this.operator = new SimulatedOperator(time, log, accounts);
     }
 
     static void check(String invariant, boolean holds, Supplier<String> facts) {
@@ -76,8 +90,8 @@ final class ConsumerInvariants {
     /** Returns the offsets of the consumer's entries in a range, also of trimmed ones. */
     private List<Long> offsets(long from, long until) {
         return log.entries.subList((int) Math.min(from, until), (int) until).stream()
-                .filter(entry -> entry.stream().startsWith("order-"))
                 .map(Entry::offset)
+                .filter(log::isOrder)
                 .toList();
     }
 
@@ -101,12 +115,16 @@ final class ConsumerInvariants {
                 ONE_ACTIVE,
                 last.isEmpty()
                         || last.get().owner().equals(instance.name)
-                        || time.nowMs() < log.unfencedMs + instance.options.leaseMs() && log.start > 0,
+                        || last.get().isDeleted()
+                        || time.nowMs() < log.unfencedMs + instance.options.leaseMs()
+                                && (log.start > 0 || last.get().generation() > 0),
                 () -> instance.name + " delivers " + attempt + " after " + last);
         if (last.isEmpty() || last.get().generation() != attempt.generation()) {
             return;
         }
-        List<Long> earlierOffsets = offsets(Math.max(log.start, last.get().next()), attempt.offset());
+        List<Long> earlierOffsets = offsets(Math.max(log.start, last.get().next()), attempt.offset()).stream()
+                .filter(offset -> !accounts.setAside.contains(offset))
+                .toList();
         if (instance.options.isParallel()) {
             checkUnhandled(instance, attempt, earlierOffsets);
             return;
@@ -155,6 +173,7 @@ final class ConsumerInvariants {
 
     void foundUnavailable(SimulatedInstance instance, Attempt attempt) {
         running.remove(attempt);
+        troubled.add(instance.name + " " + attempt.offset());
         unfailed.remove(key(instance, attempt), attempt);
         if (attempt.state == Attempt.State.OPEN) {
             excused.put(key(instance, attempt), attempt.attempt());
@@ -164,7 +183,15 @@ final class ConsumerInvariants {
     void finished(SimulatedInstance instance, Attempt attempt, boolean isSuccess) {
         running.remove(attempt);
         Key key = key(instance, attempt);
-        if (isSuccess || attempt.attempt() >= instance.options.attempts() && !instance.isStopping) {
+        if (isSuccess && log.descendsFrom(attempt)) {
+            accounts.handled.add(attempt.offset());
+        }
+        if (!isSuccess || attempt.output().stream().anyMatch(one -> SimulatedLog.REFUSED.equals(one.message()))) {
+            troubled.add(instance.name + " " + attempt.offset());
+        }
+        boolean isLast = attempt.attempt() >= instance.options.attempts()
+                || attempt.generation() < 0 && instance.options.attempts() == Integer.MAX_VALUE;
+        if (isSuccess || isLast && !instance.isStopping) {
             handled.add(key);
             if (unfailed.get(key) == attempt && (!isSuccess || !attempt.output().isEmpty())) {
                 withOutput.add(key);
@@ -176,25 +203,29 @@ final class ConsumerInvariants {
 
     /** Checks a position whose condition holds, before the log stores it. */
     void storing(SimulatedInstance writer, List<Output> output, String message) {
-        StoredPosition position = StoredPosition.parse(log.end(), message).orElseThrow();
+        StoredPosition position = SimulatedLog.parse(log.end(), message).orElseThrow();
         Optional<Entry> last = log.lastPosition();
-        Optional<StoredPosition> old = last.flatMap(entry -> StoredPosition.parse(entry.offset(), entry.message()));
+        Optional<StoredPosition> old = last.flatMap(entry -> SimulatedLog.parse(entry.offset(), entry.message()));
         if (old.isPresent()) {
             checkWriter(writer, position, last.get());
         }
-        if (old.filter(before ->
-                        before.setbacks().retried() != position.setbacks().retried())
+        checkFailing(writer, position);
+        if (old.filter(before -> before.plan().retried() != position.plan().retried()
+                        || !before.plan().closed().containsAll(position.plan().closed()))
                 .isPresent()) {
             checkRetry(writer, position, old.get(), output);
             return;
         }
         old.ifPresent(before -> checkSetbacks(position, before, output, 0));
-        if (old.isEmpty() && position.setbacks().retried() > 0) {
+        if (old.isEmpty() && !RetryPlan.NONE.equals(position.plan())) {
             return; // the trimmed position may have been that of a retry
         }
         List<Long> passed = offsets(old.map(StoredPosition::next).orElse((long) log.start), position.next());
         List<Long> outputs = output.stream().map(ConsumerInvariants::offsetOf).toList();
         for (long offset : passed) {
+            if (accounts.setAside.contains(offset)) {
+                continue;
+            }
             if (offset < log.start && wasPassed(offset, position.generation())) {
                 continue; // a late append has moved the position back, after a trim had removed the fence
             }
@@ -241,16 +272,32 @@ final class ConsumerInvariants {
                         || positions()
                                 .anyMatch(earlier -> earlier.attempts() > 0
                                         && (earlier.next() == place
-                                                || earlier.setbacks().retried() == place)),
+                                                || earlier.plan().from() == place)),
                 () -> "no position has named offset " + offset);
         return isBlamed;
+    }
+
+    private void checkFailing(SimulatedInstance writer, StoredPosition position) {
+        for (StoredPosition.Failing entry : position.remarks().failing()) {
+            check(
+                    FAILING,
+                    troubled.contains(writer.name + " " + entry.offset())
+                            || positions()
+                                    .anyMatch(earlier -> earlier.attempts() > 0
+                                            && (earlier.next() == entry.offset()
+                                                    || earlier.plan().from() == entry.record())),
+                    () -> position + " blames an entry that has not failed");
+        }
+    }
+
+    static boolean isOpen(StoredPosition position, long record) {
+        return record >= position.plan().retried() && !position.plan().closed().contains(record);
     }
 
     private void checkRetry(
             SimulatedInstance writer, StoredPosition position, StoredPosition old, List<Output> output) {
         List<Entry> passed = log.of(BILLING.failedStream())
-                .filter(record -> record.offset() >= old.setbacks().retried())
-                .filter(record -> record.offset() < position.setbacks().retried())
+                .filter(record -> isOpen(old, record.offset()) && !isOpen(position, record.offset()))
                 .toList();
         check(NO_GAP, position.next() == old.next(), () -> position + " moves on in a retry, after " + old);
         for (Entry record : passed) {
@@ -278,7 +325,7 @@ final class ConsumerInvariants {
 
     private Stream<StoredPosition> positions() {
         return log.of(BILLING.positionStream())
-                .flatMap(entry -> StoredPosition.parse(entry.offset(), entry.message()).stream());
+                .flatMap(entry -> SimulatedLog.parse(entry.offset(), entry.message()).stream());
     }
 
     private boolean wasPassed(long offset, long generation) {
@@ -312,6 +359,8 @@ final class ConsumerInvariants {
     private boolean isLongOver(SimulatedInstance writer, Entry last, StoredPosition old) {
         return writer.startMs + 5_000 >= last.timestamp() + 2 * old.leaseMs()
                 || offsets(Math.max(old.next(), log.start), log.end()).stream()
+                        .filter(offset ->
+                                writer.isOlder || !old.setbacks().aside().contains(offset))
                         .limit(1)
                         .anyMatch(first ->
                                 log.entries.get(first.intValue()).timestamp() >= last.timestamp() + old.leaseMs());
@@ -328,6 +377,7 @@ final class ConsumerInvariants {
         long next = log.position().map(StoredPosition::next).orElse(0L);
         List<Long> unread = offsets(Math.max(next, log.start), log.end());
         check(invariant, unread.isEmpty(), () -> "unread: " + unread);
-        check(invariant, log.position().orElseThrow().setbacks().retryUntil() == 0, log.position()::toString);
+        check(invariant, !log.position().orElseThrow().plan().isAsked(), log.position()::toString);
+        accounts.check();
     }
 }

@@ -25,6 +25,7 @@ class ConsumerRulesTest {
     private final Timeline time = new Timeline();
     private final SimulatedLog log = new SimulatedLog(time);
     private final ConsumerInvariants invariants = new ConsumerInvariants(time, log);
+    private final SimulatedOperator operator = invariants.operator;
     private final List<Attempt> delivered = new ArrayList<>();
     private final List<Long> deliveredMs = new ArrayList<>();
 
@@ -76,7 +77,7 @@ class ConsumerRulesTest {
         long next = log.append("order-1", "next");
         time.pass(60_000);
 
-        log.rewind(next);
+        operator.rewind(next);
         time.pass(waitMs + 1_300);
 
         assertThat(messages()).containsExactly("hangs", "next");
@@ -105,8 +106,7 @@ class ConsumerRulesTest {
         long offset = log.append("order-1", "bad");
         time.pass(500);
 
-        owner.erased.add(offset);
-        invariants.finished(owner, delivered.get(0), true); // the invariants know no erasures
+        log.erase(offset);
         time.pass(60_000);
 
         assertThat(messages()).containsExactly("bad");
@@ -133,7 +133,7 @@ class ConsumerRulesTest {
         SimulatedInstance owner = start("a", DEFAULTS.parallel(2).attempts(1));
         owner.handler = (self, attempt) -> {
             if ("order-0".equals(attempt.stream())) {
-                self.findUnavailable(attempt, 1);
+                self.findUnavailable(attempt, 1, 0);
             } else {
                 delivered.add(attempt);
                 self.finish(attempt, 1, true);
@@ -164,7 +164,7 @@ class ConsumerRulesTest {
             self.finish(attempt, 0, !"bad 2".equals(attempt.message()));
         };
 
-        log.retry();
+        operator.retry();
         order("good");
         time.pass(2_000);
 
@@ -183,7 +183,7 @@ class ConsumerRulesTest {
         order("first");
         time.pass(2_000);
 
-        log.store(StoredPosition.deleted(1, log.end()));
+        operator.delete();
         time.pass(10);
         start("b", DEFAULTS);
 
@@ -208,21 +208,92 @@ class ConsumerRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "hello | not a JSON object",
-                "{'next':1} | streams",
-                "{'streams':'a'} | next",
-                "{'streams':'a','next':1.5} | a whole number from 0 to 9",
-                "{'streams':'a','next':10} | a whole number from 0 to 9",
-                "{'streams':'a','next':1,'owner':'a b'} | owner",
-                "{'hold':3} | repeat it"
-            })
-    void shouldSayWhatIsWrongWithAPosition(String position, String cause) {
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> StoredPosition.require(9, position.replace('\'', '"')))
-                .withMessageContaining(cause);
+    @CsvSource({"1, true, 5000", "1, false, 30000", "2, true, 5000", "2, false, 30000"})
+    void shouldContinueWithoutAnEntryWhoseHandlerHangs(int parallel, boolean isInterruptible, long waitMs) {
+        SimulatedInstance owner = start("a", DEFAULTS.parallel(parallel));
+        if (isInterruptible) {
+            owner.onInterrupt = () -> owner.finish(delivered.get(0), 0, false);
+        }
+        long hanging = log.append("order-1", "hangs");
+        order("next");
+        time.pass(60_000);
+
+        operator.setAside(hanging);
+        time.pass(waitMs + 100);
+
+        assertThat(messages()).containsExactly("hangs", "next");
+        assertThat(delivered).map(Attempt::generation).containsOnly(0L);
+        assertThat(operator.failed()).containsExactly(hanging);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldPauseAfterEntriesInARowAlsoThroughARestart(int parallel) {
+        ConsumerOptions options = DEFAULTS.attempts(1).pauseAfter(3).parallel(parallel);
+        SimulatedInstance first = start("a", options);
+        IntStream.range(0, 20).forEach(i -> log.append("order-" + i, "bad"));
+        time.pass(60_000);
+        first.stop();
+        SimulatedInstance second = start("b", options);
+        time.pass(60_000);
+
+        assertThat(operator.failed()).hasSize(3);
+        assertThat(operator.show().orElseThrow().state().problems(time.nowMs()))
+                .contains("waits for its handler: 3 entries in a row were set aside, and the next one fails too")
+                .anyMatch(problem -> problem.endsWith("waits for its handler: no luck"));
+
+        second.handler = (self, attempt) -> self.finish(attempt, 0, true);
+        time.pass(20_000);
+        invariants.checkCaughtUp(ConsumerInvariants.PROGRESS);
+        assertThat(operator.failed()).hasSize(3);
+    }
+
+    @Test
+    void shouldBeginAtTheEndOnlyWithoutAPosition() {
+        order("old");
+        invariants.accounts.setAside.add(0L); // the invariants know no other reason to pass an entry
+        SimulatedInstance first = start("a", DEFAULTS.fromEnd());
+        order("new");
+        time.pass(10);
+        first.stop();
+        order("while no instance runs");
+        time.pass(10);
+
+        start("b", DEFAULTS.fromEnd());
+
+        assertThat(messages()).containsExactly("new", "while no instance runs");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void shouldLetAllStreamsWaitIfTheHandlerAsksThatOfEach(int parallel) {
+        SimulatedInstance owner = start("a", DEFAULTS.parallel(parallel));
+        owner.handler = (self, attempt) -> {
+            delivered.add(attempt);
+            self.findUnavailable(attempt, 1, 20_000);
+        };
+
+        IntStream.range(0, 100).forEach(i -> log.append("order-" + i, "message"));
+        time.pass(19_000);
+
+        assertThat(delivered).as("the first entry, and in parallel one probe").hasSize(parallel == 1 ? 1 : 2);
+    }
+
+    @Test
+    void shouldFindAnErasureOfAnEntryThatHasWaitedInTheConnection() {
+        Backlog backlog = new Backlog(BILLING, DEFAULTS, 0, 0, RetryPlan.NONE);
+        Entry large = new Entry("log", 0, 0, 0, "order-1", "x".repeat(4 << 20));
+        Entry late = new Entry("log", 1, 0, 0, "order-1", "sent before the feed was blocked");
+        backlog.add(large, large, 0);
+        assertThat(backlog.hasRoom(0)).isFalse();
+
+        Attempt first = backlog.next(60_000);
+        backlog.begin(first);
+        backlog.acknowledge(first);
+        assertThat(backlog.hasRoom(60_000)).isTrue();
+        backlog.add(late, late, 60_000);
+
+        assertThat(Freshness.isFresh(backlog.next(60_000), 60_000)).isFalse();
     }
 
     @Test
@@ -262,6 +333,7 @@ class ConsumerRulesTest {
 
         assertThat(messages()).containsOnly("bad");
         assertThat(IntStream.range(1, delivered.size()).mapToObj(i -> deliveredMs.get(i) - deliveredMs.get(i - 1)))
+                .map(ms -> ms - 2) // the check for an erasure
                 .containsExactly(1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 32_000L, 60_000L, 60_000L);
         assertThat(owner.reports).filteredOn(line -> line.startsWith("WARNING")).hasSize(9);
         assertThat(owner.rules.failure())
@@ -406,7 +478,7 @@ class ConsumerRulesTest {
         assertThat(delivered).isEmpty();
         assertThat(instance.rules.failure().orElseThrow()).contains("rewind billing --streams 'order-*'");
 
-        log.rewind(0);
+        operator.rewind(0);
         time.pass(10);
         assertThat(messages()).containsExactly("message");
         assertThat(delivered.get(0).generation()).isPositive();
@@ -451,12 +523,12 @@ class ConsumerRulesTest {
     @ParameterizedTest
     @CsvSource({"1, 4096", "1048576, 4"})
     void shouldHoldALimitedPartOfTheLog(int characters, int entries) {
-        Backlog backlog = new Backlog(BILLING, DEFAULTS, 0, 0, 0);
+        Backlog backlog = new Backlog(BILLING, DEFAULTS, 0, 0, RetryPlan.NONE);
         String message = "x".repeat(characters);
 
-        while (backlog.hasRoom() && backlog.readEnd() <= entries) {
+        while (backlog.hasRoom(0) && backlog.readEnd() <= entries) {
             Entry entry = new Entry("log", backlog.readEnd(), 0, 0, "order-1", message);
-            backlog.add(entry, entry);
+            backlog.add(entry, entry, 0);
         }
 
         assertThat(backlog.readEnd()).isEqualTo(entries);
@@ -473,10 +545,10 @@ class ConsumerRulesTest {
         "consumer:*, consumer:billing, true"
     })
     void shouldSkipTheStreamsOfConsumersUnlessItAsksForThem(String streams, String stream, boolean isSkipped) {
-        Backlog backlog = new Backlog(new Assignment("billing", streams), DEFAULTS, 0, 0, 0);
+        Backlog backlog = new Backlog(new Assignment("billing", streams), DEFAULTS, 0, 0, RetryPlan.NONE);
 
         Entry entry = new Entry("log", 0, 0, 0, stream, "message");
-        backlog.add(entry, entry);
+        backlog.add(entry, entry, 0);
 
         assertThat(backlog.position()).isEqualTo(isSkipped ? 1 : 0);
     }

@@ -1,0 +1,30 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.client.LogClient;
+import jakarta.json.Json;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "set-aside",
+        description = "Let a consumer continue without one entry, and keep that entry for a retry.")
+final class SetEntryAside extends ConsumerCommand {
+
+    @Parameters(index = "1", paramLabel = "OFFSET", description = "The entry, as consumers show names it.")
+    long offset;
+
+    SetEntryAside(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    void run(LogClient log) {
+        requireOffset(offset);
+        boolean isNew =
+                number(change(log, "/set-aside", Json.createObjectBuilder().add("offset", offset)), "entries") > 0;
+        shell.print(
+                name + (isNew ? " continues without entry " + offset : " has set entry " + offset + " aside already")
+                        + "; to deliver it again: consumers retry " + name + " " + offset);
+    }
+}

@@ -1,0 +1,155 @@
+package io.replicatedlog.consumers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.replicatedlog.consumers.PositionChanges.Change;
+import io.replicatedlog.log.FailedCopy;
+import io.replicatedlog.runtime.RequestRefusedException;
+import io.replicatedlog.time.ManualTime;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The log has orders at the offsets 0 to 5, another entry at 6, and the records of the orders 0 to 2 at 7 to 9. */
+class PositionChangesTest {
+
+    private static final ConsumerName NAME = new ConsumerName("c");
+
+    private final SampleConsumerLog sample = new SampleConsumerLog();
+    private final ManualTime clock = new ManualTime();
+    private final HandlerErrors errors = new HandlerErrors(sample.log, clock);
+
+    @BeforeEach
+    void fill() {
+        LongStream.range(0, 6).forEach(i -> sample.append("order-" + i, "message " + i));
+        sample.append("other", "message");
+        LongStream.range(0, 3).forEach(this::fail);
+    }
+
+    /** The members are those beside {@code "streams":"order-*"}, without quotes. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            next:3,failed:3                          | set-aside 3 | next:4,failed:4
+            next:3,failed:3                          | set-aside 4 | next:3,failed:4,aside:[4]
+            next:3,failed:3,aside:[3]                | set-aside 4 | next:5,failed:4,aside:[3]
+            next:3,owner:O,attempts:2,waiting:W      | set-aside 3 | next:4,owner:O,failed:1,serial:0
+            next:3,owner:O,aware:O                   | set-aside 3 | next:3,owner:O,aware:O,aside:[3],failed:1,serial:0
+            next:3,owner:O,aware:W                   | set-aside 4 | an instance from before release 0.6.0
+            next:3,retried:7,retryUntil:10,owner:O   | set-aside 0 | next:3,retried:8,retryUntil:10,owner:O,failed:3,serial:0
+            next:3,retried:7,retryUntil:10           | set-aside 1 | next:3,retried:7,retryUntil:10,failed:3,closed:[8]
+            next:3,failed:3                          | set-aside 1 | unchanged
+            next:3,retried:10                        | set-aside 1 | has passed offset 1
+            next:3                                   | set-aside 6 | it reads order-*
+            next:3                                   | set-aside 99 | has no entry at offset 99
+            next:3,failed:3,owner:O                  | retry       | next:3,failed:3,owner:O,retried:7,retryUntil:10,serial:0
+            next:3,failed:3,owner:O                  | retry 0     | next:3,failed:3,owner:O,retried:7,retryUntil:8,serial:0
+            next:3,failed:3                          | retry 1     | next:3,failed:3,retried:7,retryOnly:[8]
+            next:3,failed:3,retryOnly:[8]            | retry 0     | next:3,failed:3,retried:7,retryUntil:9
+            next:3,failed:3,owner:O                  | retry 1     | an instance from before release 0.6.0
+            next:3,failed:3                          | retry 8     | not that of its record
+            next:3,failed:3,closed:[8]               | retry 1     | has no failed entry at offset 1
+            next:3,failed:3,lostBelow:1              | dismiss 1   | next:3,failed:2,lostBelow:1,retried:7,closed:[8]
+            next:3,failed:2,closed:[8],owner:O       | dismiss 0   | next:3,failed:1,owner:O,retried:9,serial:0
+            next:3,failed:3,retried:7,retryUntil:10  | dismiss 2   | next:3,failed:2,retried:7,retryUntil:9,closed:[9]
+            next:3,failed:3,lostBelow:1,closed:[8]   | dismiss     | next:3,retried:11
+            next:3,aside:[4],inARow:2,closed:[8],x:1 | rewind 1    | next:1,closed:[8],x:1,generation:1
+            next:3                                   | rewind 12   | Invalid offset 12
+            next:99                                  | retry       | has no valid position
+            next:99                                  | rewind 1    | A rewind with its streams
+            """)
+    void shouldChangeOnlyWhatTheRequestNames(String members, String request, String result) {
+        sample.append(NAME.positions(), position(members));
+
+        String found;
+        try {
+            Change change = decide(changes -> request(changes, request.split(" ")));
+            found = change.position().isEmpty() ? "unchanged" : change.message();
+        } catch (RequestRefusedException e) {
+            found = e.getMessage();
+        }
+
+        assertThat(found).contains(result.startsWith("next:") ? position(result) : result);
+    }
+
+    private Change request(PositionChanges changes, String... words) {
+        Set<Long> offsets = words.length == 1 ? Set.of() : Set.of(Long.parseLong(words[1]));
+        return switch (words[0]) {
+            case "set-aside" -> changes.setAside(Long.parseLong(words[1]), streams -> {}, errors, 1_000);
+            case "retry" -> changes.retry(offsets);
+            case "dismiss" -> offsets.isEmpty() ? changes.dismissAll(Long.MAX_VALUE) : changes.dismiss(offsets);
+            default -> changes.rewind(end -> Long.parseLong(words[1]), Optional.empty());
+        };
+    }
+
+    private static String position(String members) {
+        return ("{streams:order-*," + members + "}").replaceAll("([A-Za-z][A-Za-z*-]*)", "\"$1\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, true", "120, false"})
+    void shouldWriteARecordThatAnErasureFinds(int maxBytes, boolean hasCopy) {
+        sample.append(NAME.positions(), position("next:3,failing:[{offset:3,attempts:7}]"));
+        errors.report(NAME, Map.of(3L, "no account"));
+
+        String record = decide(changes -> changes.setAside(3, streams -> {}, errors, maxBytes))
+                .record()
+                .orElseThrow();
+
+        assertThat(record).contains("\"attempts\":7", "its last error: no account");
+        assertThat(record.contains("\"message\":\"message 3\"")).isEqualTo(hasCopy);
+        long offset = sample.append(NAME.failed(), record);
+        assertThat(FailedCopy.allOf(sample.log.entry(offset).orElseThrow()))
+                .containsExactly(new FailedCopy(offset, 3, "order-3"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, false"})
+    void shouldTellTrimmedRecordsFromErasedOnes(boolean isTrimmed, boolean isLoss) {
+        sample.append(NAME.positions(), position("next:10,failed:3,retried:7"));
+        if (isTrimmed) {
+            sample.stored.trim(8);
+        } else {
+            sample.erase(7);
+        }
+
+        Change retry = decide(changes -> changes.retry(Set.of()));
+
+        assertThat(retry.entries()).isEqualTo(2);
+        assertThat(retry.hasLoss()).isEqualTo(isLoss);
+    }
+
+    @Test
+    void shouldReplaceTheHoldOfAnOlderCommand() {
+        long position = sample.append(NAME.positions(), position("next:3,failed:3"));
+        long hold = sample.append(NAME.positions(), "{\"hold\":" + position + "}");
+
+        Change retry = decide(changes -> changes.retry(Set.of()));
+
+        assertThat(retry.after().next()).isEqualTo(3);
+        assertThat(retry.expected()).isEqualTo(hold + 1);
+    }
+
+    @Test
+    void shouldRefuseAListBeyondItsLimit() {
+        LongStream.range(0, PositionChanges.MAX_LISTED + 1).forEach(i -> fail(3));
+        sample.append(NAME.positions(), position("next:4"));
+
+        assertThatThrownBy(() -> decide(changes -> changes.dismiss(Set.of(3L))))
+                .hasMessageContaining("Retry or dismiss the entry at offset 0 first");
+    }
+
+    private Change decide(Function<PositionChanges, Change> request) {
+        return request.apply(new PositionChanges(sample.log, NAME, clock));
+    }
+
+    private void fail(long offset) {
+        sample.append(NAME.failed(), "{\"stream\":\"order-" + offset + "\",\"offset\":" + offset + "}");
+    }
+}
