@@ -87,7 +87,7 @@ class MistypedArgumentTest {
             new Row("consumers rewind", "c --to 3O", "--to must be"),
             new Row("consumers rewind", "c --to 3", "check the name", 1),
             new Row("consumers set-aside", "c", "Missing required parameter"),
-            new Row("consumers retry", "c 12,13", "is not a"),
+            new Row("consumers retry", "c 12,13", "'12,13'"),
             new Row("consumers dismiss", "c -- -1", "at least 0"),
             new Row("consumers dismiss", "c/../d", "Invalid name"),
             new Row("consumers delete", "c", "check the name", 1),
