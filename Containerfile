@@ -15,6 +15,7 @@ COPY pom.xml .
 COPY server/pom.xml server/
 COPY store/pom.xml store/
 COPY clients/java/pom.xml clients/java/
+COPY clients/postgres/pom.xml clients/postgres/
 COPY clients/cli/pom.xml clients/cli/
 COPY clients/connector/pom.xml clients/connector/
 COPY clients/junit/pom.xml clients/junit/
@@ -42,6 +43,7 @@ COPY --from=build --chown=1001:0 /node/wlp/ /opt/ol/wlp/
 # For the commands of replicated-log.
 COPY --from=build --chown=1001:0 /build/store/target/classes/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/clients/java/target/classes/io/ /opt/replicated-log/io/
+COPY --from=build --chown=1001:0 /build/clients/postgres/target/classes/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/clients/cli/target/classes/io/replicatedlog/cli/ /opt/replicated-log/io/replicatedlog/cli/
 COPY --from=build --chown=1001:0 /build/clients/cli/target/lib/ /opt/replicated-log/lib/
 COPY container/ scripts/warm-caches /usr/local/bin/

@@ -15,6 +15,7 @@
   <modules>
     <module>store</module>
     <module>clients/java</module>
+    <module>clients/postgres</module>
     <module>clients/cli</module>
     <module>clients/connector</module>
     <module>clients/junit</module>
@@ -45,6 +46,7 @@
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <httpcore5.version>5.4.3</httpcore5.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.0</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>

@@ -90,7 +90,7 @@ running() {
 
 # program ARGUMENT…: runs replicated-log from the classes of the build
 program() {
-  local classes=$project/target/classes:$project/clients/cli/target/classes:$project/clients/java/target/classes
+  local classes=$project/target/classes:$project/clients/cli/target/classes:$project/clients/java/target/classes:$project/clients/postgres/target/classes
   LC_ALL=C.UTF-8 LANGUAGE=en REPLICATEDLOG_TOKEN=${TOKEN-} "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 \
     -cp "$classes:$project/clients/cli/target/lib/*" io.replicatedlog.cli.Main "$@"
 }

@@ -554,6 +554,7 @@
                       </manifest>
                       <fileset dir="${commands}/classes" includes="io/replicatedlog/cli/**"/>
                       <fileset dir="../clients/java/target/classes" includes="io/**"/>
+                      <fileset dir="../clients/postgres/target/classes" includes="io/**"/>
                       <fileset dir="../store/target/classes" includes="io/**"/>
                       <fileset dir="${work}/legal"/>
                       <!-- A library's signature does not hold in another jar. -->

@@ -40,6 +40,7 @@ export class Consumer {
   readonly #leaseMs: number;
   readonly #pauseAfter: number;
   readonly #isFromEnd: boolean;
+  readonly #hasErasures: boolean;
   readonly #signal: AbortSignal | undefined;
   readonly #warnings: Warnings;
   #serial = 0;
@@ -66,7 +67,7 @@ export class Consumer {
     private readonly name: string,
     private readonly streams: string,
     private readonly handler: (entry: Delivery) => unknown,
-    { attempts = Infinity, leaseMs = 15_000, pauseAfter = Infinity, start = 'oldest', signal }: ConsumeOptions,
+    { attempts = Infinity, leaseMs = 15_000, pauseAfter = Infinity, start = 'oldest', erasures = false, signal }: ConsumeOptions,
   ) {
     if (!/^[\w.~:-]{1,191}$/.test(name)) {
       throw new TypeError(`Invalid name of a consumer "${name}": expected 1 to 191 of the characters A-Z a-z 0-9 - _ . ~ :`);
@@ -82,6 +83,7 @@ export class Consumer {
     pathOf(streams);
     this.#pauseAfter = pauseAfter;
     this.#isFromEnd = start === 'end';
+    this.#hasErasures = erasures;
     this.#attempts = Math.floor(attempts);
     this.#leaseMs = Math.round(leaseMs);
     this.#signal = signal;
@@ -130,7 +132,8 @@ export class Consumer {
   // --- positions
 
   async #page(streams: string, query: Query): Promise<Page> {
-    const page = await this.calls.page(streams, this.#logId, query, this.#signal, this.calls.deadline(REQUEST_MS));
+    const erasures = this.#hasErasures && streams === this.streams ? 'show' : undefined;
+    const page = await this.calls.page(streams, this.#logId, { ...query, erasures }, this.#signal, this.calls.deadline(REQUEST_MS));
     if (!this.#position.waiting) this.#warnings.working();
     return page;
   }
@@ -178,7 +181,8 @@ export class Consumer {
 
   /** Stores the position with these changes, behind the record of a failed entry. A failure changes nothing. */
   async #store(changes: Changes = {}, record?: object, timeoutMs = REQUEST_MS): Promise<void> {
-    const position = pruned({ ...this.#position, owner: this.#self, leaseMs: this.#leaseMs, serial: ++this.#serial, aware: this.#self, ...changes });
+    const own = { owner: this.#self, leaseMs: this.#leaseMs, serial: ++this.#serial, aware: this.#self, erasures: this.#hasErasures };
+    const position = pruned({ ...this.#position, ...own, ...changes });
     // The primary keeps errors only in memory.
     if (position.failing && position.owner) await this.calls.nodes.tell(`v1/consumers/${this.name}/errors`, this.#errors);
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
@@ -302,7 +306,8 @@ export class Consumer {
     const isSuspect = this.#suspects > 0 && place < this.#suspectEnd;
     const isFirstSuspect = isSuspect && this.#suspects === MAX_SUSPECTS;
     const isRetried = generation < 0;
-    const limit = isRetried && this.#attempts === Infinity ? 1 : this.#attempts; // a retried entry must not stop the consumer
+    const isKept = entry.erasure && this.#hasErasures; // set aside, it would leave its copies
+    const limit = isKept ? Infinity : isRetried && this.#attempts === Infinity ? 1 : this.#attempts; // a retry must not stop the consumer
     const failing = { offset: entry.offset, ...(isRetried && { record: place }) };
     let failures = isFirstSuspect ? this.#stored?.attempts || Math.min(1, limit - 1) : isRetried ? 0 : this.#failuresSoFar(entry.offset);
     if (isFirstSuspect && this.#stored?.attempts) this.#noteFailing({ ...failing, attempts: failures }, FATAL);
@@ -334,7 +339,7 @@ export class Consumer {
         this.#warnings.say(`has failed in attempt ${failures} at offset ${entry.offset}: ${(failure.error as Error | undefined)?.stack ?? why}`);
         await this.#wait(failures >= limit ? 0 : Math.min(60_000, 500 * 2 ** failures), '');
       }
-      if (!(await unlessTrimmed(this.#reread(entry.stream, entry.offset)))) return this.#pass(passed);
+      if (!isKept && !(await unlessTrimmed(this.#reread(entry.stream, entry.offset)))) return this.#pass(passed);
     }
   }
 

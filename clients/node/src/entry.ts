@@ -9,6 +9,7 @@ export interface Stored {
   stream?: string;
   by?: string;
   erased?: boolean;
+  erasure?: boolean;
 }
 
 /** An entry of the log. `T` is the type that you expect of `data`; nothing checks it. */
@@ -21,6 +22,8 @@ export class Entry<T = unknown> {
   /** The name in the writer's token; may be empty. */
   readonly by: string;
   readonly erased: boolean;
+  /** The `data` of an erasure is `{ streams, before }`, with a name or a prefix, or `{ offset }`. */
+  readonly erasure: boolean;
   readonly #message: string;
 
   constructor(
@@ -32,6 +35,7 @@ export class Entry<T = unknown> {
     this.stream = stored.stream ?? '';
     this.by = stored.by ?? '';
     this.erased = stored.erased ?? false;
+    this.erasure = stored.erasure ?? false;
     this.#message = stored.message;
   }
 

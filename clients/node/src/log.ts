@@ -46,14 +46,14 @@ export class Log {
     yield* page.entries;
     for (let from = -1; from < page.next && page.next < end; ) {
       from = page.next;
-      page = await this.#calls.page(streams, page.logId, { from, until: options.until?.toISOString(), erased: 'show' }, options.signal);
+      page = await this.#calls.page(streams, page.logId, { from, until: options.until?.toISOString(), ...shown(options.erasures) }, options.signal);
       yield* page.entries;
     }
   }
 
-  #firstPage<T>(streams: string | undefined, { start = 0, since, until, logId = '', signal }: ReadOptions): Promise<Page<T>> {
+  #firstPage<T>(streams: string | undefined, { start = 0, since, until, logId = '', erasures, signal }: ReadOptions): Promise<Page<T>> {
     const from = start === 'oldest' ? undefined : start;
-    return this.#calls.page(streams, logId, { from, since: since?.toISOString(), until: until?.toISOString(), erased: 'show' }, signal);
+    return this.#calls.page(streams, logId, { from, since: since?.toISOString(), until: until?.toISOString(), ...shown(erasures) }, signal);
   }
 
   /** Yields entries, the newest first. */
@@ -77,7 +77,7 @@ export class Log {
     while (!isStopped()) {
       try {
         page = await (page
-          ? this.#calls.page<T>(streams, page.logId, { from: page.next, waitMs: POLL_MS, erased: 'show' }, options.signal, this.#calls.deadline(10_000))
+          ? this.#calls.page<T>(streams, page.logId, { from: page.next, waitMs: POLL_MS, ...shown(options.erasures) }, options.signal, this.#calls.deadline(10_000))
           : this.#firstPage<T>(streams, options));
       } catch (error) {
         if (isStopped()) return;
@@ -145,4 +145,8 @@ export class Log {
   close(): Promise<void> {
     return this.#calls.nodes.close();
   }
+}
+
+function shown(erasures = false): { erased: string; erasures: string | undefined } {
+  return { erased: 'show', erasures: erasures ? 'show' : undefined };
 }

@@ -38,6 +38,8 @@ export interface FollowOptions {
   since?: Date;
   /** To continue after an entry, pass its `offset + 1` as `start`, and its `logId`. */
   logId?: string;
+  /** The erasures that select these streams come in order with the entries. */
+  erasures?: boolean;
   signal?: AbortSignal;
 }
 
@@ -63,6 +65,8 @@ export interface ConsumeOptions {
   pauseAfter?: number;
   /** Where a consumer without a position begins. Default: `'oldest'`. */
   start?: 'oldest' | 'end';
+  /** The handler also gets the erasures of these streams, and none of those is set aside. */
+  erasures?: boolean;
   /** Ends the consumer after the present entry. */
   signal?: AbortSignal;
 }

@@ -25,6 +25,7 @@ export interface Position {
   failing?: Failing[];
   takeOvers?: number;
   inARow?: number;
+  erasures?: boolean;
   failed?: number;
   retried?: number;
   retryUntil?: number;

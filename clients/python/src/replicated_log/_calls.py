@@ -135,16 +135,25 @@ class Calls:
         )
         log_id = answer.log_id
         entries = [
-            Entry(log_id, e["offset"], e["timestamp"], e.get("stream", ""), e.get("by", ""), "erased" in e, e["message"])
+            Entry(
+                log_id, e["offset"], e["timestamp"], e.get("stream", ""), e.get("by", ""), "erased" in e, e["message"],
+                erasure="erasure" in e,
+            )
             for e in answer.body.pop("entries")
         ]
         return Page(entries, answer.body["next"], log_id, answer.body)
 
     def _first_page(
-        self, streams: str | None, start: Start, since: datetime | None, until: datetime | None, log_id: str
+        self,
+        streams: str | None,
+        start: Start,
+        since: datetime | None,
+        until: datetime | None,
+        log_id: str,
+        erasures: str | None = None,
     ) -> Steps[Page]:
         query = {"from": None if start == "oldest" else start, "since": _time(since), "until": _time(until), "erased": "show"}
-        return (yield from self.page(streams, log_id, query))
+        return (yield from self.page(streams, log_id, {**query, "erasures": erasures}))
 
     def read(self, streams: str | None, start: Start, since: datetime | None, until: datetime | None, log_id: str) -> Steps[None]:
         """Ends where the log ended at the first page, so that writers cannot keep the read from ending."""
@@ -173,14 +182,21 @@ class Calls:
             start, log_id = page.next, page.log_id
 
     def follow(
-        self, streams: str | None, start: Start, since: datetime | None, log_id: str, is_stopped: Callable[[], bool]
+        self,
+        streams: str | None,
+        start: Start,
+        since: datetime | None,
+        log_id: str,
+        erasures: bool,
+        is_stopped: Callable[[], bool],
     ) -> Steps[None]:
         """Only the first page has a deadline, so that a wrong URL is noticed."""
-        page = yield from self._first_page(streams, start, since, None, log_id)
+        shown = "show" if erasures else None
+        page = yield from self._first_page(streams, start, since, None, log_id, shown)
         yield Emit(page.entries)
         warnings = Warnings(f"The follower of {streams or 'the log'}")
         while True:
-            query = {"from": page.next, "waitMs": POLL_MS, "erased": "show"}
+            query = {"from": page.next, "waitMs": POLL_MS, "erased": "show", "erasures": shown}
             try:
                 page = yield from self.page(streams, page.log_id, query, self.deadline(10), is_stopped)
             except HopelessError:

@@ -53,6 +53,7 @@ class Options:
     lease: float
     pause_after: int | None
     start: Literal["oldest", "end"]
+    erasures: bool
 
     def __post_init__(self) -> None:
         if self.attempts is not None and self.attempts < 1 or not 1 <= self.lease <= 3_600:
@@ -136,6 +137,8 @@ class Consumer:
     # --- positions
 
     def _page(self, streams: str, query: dict[str, object]) -> Steps[Page]:
+        if self._options.erasures and streams == self._streams:
+            query = {**query, "erasures": "show"}
         page = yield from self._calls.page(streams, self._log_id, query, self._calls.deadline(REQUEST_SECONDS), self._is_stopped)
         if "waiting" not in self._position:
             self._warnings.working()
@@ -188,7 +191,7 @@ class Consumer:
         """Stores the position with these changes, behind the record of a failed entry. A failure changes nothing."""
         self._serial += 1
         own = {"owner": self._self, "leaseMs": round(self._lease * 1000), "serial": self._serial, "aware": self._self}
-        position = pruned({**self._position, **own, **changes})
+        position = pruned({**self._position, **own, "erasures": self._options.erasures, **changes})
         if "failing" in position and "owner" in position:  # the primary keeps errors only in memory
             yield from self._calls.nodes.tell(f"v1/consumers/{self._name}/errors", text_of(self._errors).encode())
         values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
@@ -339,7 +342,9 @@ class Consumer:
     def _handle(self, entry: Entry, place: int, generation: int, passed: dict[str, Any]) -> Steps[None]:
         """Repeats an entry until it is handled, set aside or erased. `passed` are the position's members behind it."""
         is_suspect = self._suspects > 0 and place < self._suspect_end
-        limit = self._options.attempts or (1 if generation < 0 else None)  # a retried entry must not stop the consumer
+        is_kept = entry.erasure and self._options.erasures  # set aside, it would leave its copies
+        # A retried entry must not stop the consumer.
+        limit = None if is_kept else self._options.attempts or (1 if generation < 0 else None)
         failing = {"offset": entry.offset, **({"record": place} if generation < 0 else {})}
         failures, outages, why = self._failures_so_far(failing), 0, FATAL
         if is_suspect and self._suspects == MAX_SUSPECTS:
@@ -376,7 +381,7 @@ class Consumer:
                 pause = 0 if failures == limit else min(60, 2 ** min(failures - 1, 10))
             yield from self._wait(pause, outage)
             with suppress(TrimmedError):
-                if (yield from self._reread(entry.stream, entry.offset)) is None:
+                if not is_kept and (yield from self._reread(entry.stream, entry.offset)) is None:
                     break
         else:
             if generation >= 0 and self._options.pause_after:
@@ -407,7 +412,8 @@ class Consumer:
 
     def _deliver(self, entry: Entry, generation: int, attempt: int) -> Steps[Exception | None]:
         delivery = Delivery(
-            entry.log_id, entry.offset, entry.timestamp, entry.stream, entry.by, False, entry.message, generation, attempt
+            entry.log_id, entry.offset, entry.timestamp, entry.stream, entry.by, False, entry.message, generation, attempt,
+            erasure=entry.erasure,
         )
         try:
             result = yield Call(self._handler, delivery, self._renew, self._lease / 3)

@@ -100,10 +100,15 @@ class Log:
         start: Start = 0,
         since: datetime | None = None,
         log_id: str = "",
+        erasures: bool = False,
         stop: threading.Event | None = None,
     ) -> Iterator[Entry]:
-        """As `read`, and then yields each new entry until `stop` is set. It waits through outages of the log."""
-        return self._entries(self._calls.follow(streams, start, since, log_id, self._is_stopped(stop)), self._is_stopped(stop))
+        """As `read`, and then yields each new entry until `stop` is set. It waits through outages of the log.
+
+        With `erasures`, the erasures that select these streams come in order with the entries.
+        """
+        steps = self._calls.follow(streams, start, since, log_id, erasures, self._is_stopped(stop))
+        return self._entries(steps, self._is_stopped(stop))
 
     def decide(
         self,
@@ -128,6 +133,7 @@ class Log:
         lease: float = 15,
         pause_after: int | None = None,
         start: Literal["oldest", "end"] = "oldest",
+        erasures: bool = False,
         stop: threading.Event | None = None,
     ) -> None:
         """Calls the handler for each entry, in order and at least once, until `stop` is set or Ctrl-C comes.
@@ -135,10 +141,11 @@ class Log:
         If the handler raises, the entry is repeated; after `attempts` it is set aside. Of all instances with one name, one is
         active. Another one takes over once that has been silent for `lease` seconds. After `pause_after` entries in a row are
         set aside, further failures count as an outage. A consumer without a position begins at `start`.
+        With `erasures`, the handler also gets the erasures of these streams, and none of those is set aside.
         """
         if inspect.iscoroutinefunction(handler):
             raise TypeError("An async function needs AsyncLog")
-        options = Options(attempts, lease, pause_after, start)
+        options = Options(attempts, lease, pause_after, start, erasures)
         self._run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     def close(self) -> None:

@@ -71,7 +71,10 @@ class Appended:
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """An entry of the log. `timestamp` is in milliseconds since 1970; `stream` and `by` may be empty."""
+    """An entry of the log. `timestamp` is in milliseconds since 1970; `stream` and `by` may be empty.
+
+    The `data` of an `erasure` is {"streams": name or prefix, "before": offset}, or {"offset": offset}.
+    """
 
     log_id: str
     offset: int
@@ -80,6 +83,7 @@ class Entry:
     by: str
     erased: bool
     _message: str = field(repr=False)
+    erasure: bool = field(default=False, kw_only=True)
 
     @property
     def message(self) -> str:

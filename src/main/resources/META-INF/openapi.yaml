@@ -345,6 +345,7 @@ paths:
         - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/order"
         - $ref: "#/components/parameters/erased"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/prefix"
@@ -439,6 +440,7 @@ paths:
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/erased"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/prefix"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
@@ -615,6 +617,7 @@ paths:
         - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/order"
         - $ref: "#/components/parameters/erased"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/Last-Event-ID"
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/Log-Id"
@@ -684,6 +687,7 @@ paths:
         - $ref: "#/components/parameters/until"
         - $ref: "#/components/parameters/as"
         - $ref: "#/components/parameters/erased"
+        - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
       responses:
@@ -1438,6 +1442,13 @@ components:
       in: query
       description: "show: a stream or a prefix has its erased entries, with empty messages, as the whole log does"
       schema: { type: string, enum: [show] }
+    erasures:
+      name: erasures
+      in: query
+      description: >-
+        show: the erasures that select entries of the stream or the prefix come in order with the entries, without their reasons.
+        Not with from=last or order=newest
+      schema: { type: string, enum: [show] }
     order:
       name: order
       in: query
@@ -1756,7 +1767,7 @@ components:
           examples: [order-17]
         entries:
           type: array
-          description: Messages for several streams, all of them or none. Each stream is named once
+          description: Messages for several streams, all of them or none, in this order
           items:
             type: object
             properties:
@@ -1920,6 +1931,13 @@ components:
           type: string
           format: date-time
           description: With streams, only entries from before this time; not in the future
+        before:
+          type: integer
+          format: int64
+          description: With streams, only entries below this offset, which is committed; not with until
+        logId:
+          type: string
+          description: The Log-Id of the log that the offsets belong to; another log refuses the erasure
         offset:
           type: integer
           format: int64

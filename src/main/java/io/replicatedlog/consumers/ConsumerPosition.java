@@ -150,6 +150,16 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
         return JsonValue.TRUE.equals(json.get(DELETED));
     }
 
+    /** Returns whether the consumer receives the erasures of its streams. */
+    boolean hasErasures() {
+        return JsonValue.TRUE.equals(json.get("erasures"));
+    }
+
+    /** Returns whether this is the report of a mirror, whose real position is in its database. */
+    public boolean isOfMirror() {
+        return JsonValue.TRUE.equals(json.get("mirror"));
+    }
+
     public String streams() {
         return json.getString(STREAMS, "");
     }

@@ -150,6 +150,12 @@ public final class PositionChanges {
     }
 
     private Entry unread(ConsumerPosition position, long offset) {
+        if (position.hasErasures()
+                && log.header(offset)
+                        .filter(one -> one.kind() == Entry.Kind.ERASURE)
+                        .isPresent()) {
+            throw refusal("never sets an erasure aside, because its copies would stay. Mend the handler");
+        }
         Entry entry = log.entry(offset)
                 .filter(found -> name.reads(position.streams(), found.stream()))
                 .orElseThrow(() -> refusal("has no entry at offset " + offset + ": "
@@ -297,6 +303,7 @@ public final class PositionChanges {
      */
     public Change rewind(LongUnaryOperator target, Optional<String> streams) {
         Optional<ConsumerPosition> old = newest();
+        old.ifPresent(this::refuseMirror);
         long offset = target.applyAsLong(end);
         if (offset < log.start() || offset > end) {
             throw new RequestRefusedException(
@@ -381,6 +388,7 @@ public final class PositionChanges {
 
     private ConsumerPosition required(Optional<ConsumerPosition> position, String advice) {
         if (position.filter(ConsumerPosition::isUsable).isPresent()) {
+            refuseMirror(position.get());
             return position.get();
         }
         throw position.flatMap(ConsumerPosition::fault)
@@ -389,6 +397,13 @@ public final class PositionChanges {
                 .orElseGet(() -> new RequestRefusedException(
                         Reason.NO_SUCH_CONSUMER,
                         "Consumer " + name + " has no valid position; check the name" + advice));
+    }
+
+    private void refuseMirror(ConsumerPosition position) {
+        if (position.isOfMirror()) {
+            throw refusal(
+                    "is a mirror, whose position is in its database. It skips no entry; \"mirror --rebuild\" starts it again");
+        }
     }
 
     private void requireNoOlderOwner(ConsumerPosition position, String what) {

@@ -2,10 +2,12 @@ package io.replicatedlog.consumers;
 
 import io.replicatedlog.consumers.ConsumerState.Unread;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.streams.SelectedErasures;
 import io.replicatedlog.streams.StreamSummary;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,9 @@ final class UnreadSearch {
     private final long from;
     private final Set<Long> aside;
 
+    /** Empty unless the consumer receives erasures. */
+    private final Optional<SelectedErasures> erasures;
+
     /** The entries below this offset are examined. */
     private long next;
 
@@ -47,6 +52,7 @@ final class UnreadSearch {
         this.selected = position.streams();
         this.from = position.next();
         this.aside = position.aside();
+        this.erasures = Optional.of(new SelectedErasures(selected, log.shown())).filter(any -> position.hasErasures());
         this.next = from;
         this.handledEnd = from;
     }
@@ -55,6 +61,7 @@ final class UnreadSearch {
     boolean serves(ConsumerPosition position) {
         return position.next() == from
                 && position.streams().equals(selected)
+                && position.hasErasures() == erasures.isPresent()
                 && position.aside().equals(aside);
     }
 
@@ -100,7 +107,10 @@ final class UnreadSearch {
     private void passTrim() {
         long start = log.start();
         if (next < start) {
-            hasMetTrim |= isPrefix() || next == 0 || log.hasTrimmed(selected, next);
+            hasMetTrim |= isPrefix()
+                    || next == 0
+                    || log.hasTrimmed(selected, next)
+                    || erasures.isPresent() && log.hasTrimmed(Erasure.STREAM, next);
             next = start;
         }
     }
@@ -118,9 +128,12 @@ final class UnreadSearch {
                 .toList();
         if (log.start() == start) { // otherwise the slices may lack entries
             long end = slices.stream().mapToLong(ConsumerLog.Slice::end).min().orElse(until);
-            slices.stream()
-                    .flatMapToLong(slice -> LongStream.of(slice.offsets()))
+            LongStream.concat(
+                            slices.stream().flatMapToLong(slice -> LongStream.of(slice.offsets())),
+                            LongStream.of(log.shown().log().erasures(next, Math.max(next, end)))
+                                    .filter(this::isReceivedErasure))
                     .filter(offset -> offset < end)
+                    .distinct()
                     .sorted()
                     .forEach(this::add);
             next = Math.max(next, end);
@@ -151,11 +164,16 @@ final class UnreadSearch {
         }
         for (long offset = next; offset < page.end(); offset++) {
             String stream = page.streamAt(offset);
-            if (stream != null && name.reads(selected, stream) && page.kindAt(offset) != Entry.Kind.ERASED) {
+            if (stream != null && name.reads(selected, stream) && page.kindAt(offset) != Entry.Kind.ERASED
+                    || page.kindAt(offset) == Entry.Kind.ERASURE && isReceivedErasure(offset)) {
                 add(offset);
             }
         }
         next = Math.max(next, page.isEmpty() ? until : page.end());
+    }
+
+    private boolean isReceivedErasure(long offset) {
+        return erasures.flatMap(all -> all.at(offset)).isPresent();
     }
 
     private void add(long offset) {

@@ -7,6 +7,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.InDoubtException;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.TimeRange;
@@ -138,15 +139,45 @@ public final class ErasureRequests {
         UUID logId = logId();
         long before = until.map(time -> new TimeRange(Long.MIN_VALUE, time.toEpochMilli()).until(log, log.end()))
                 .orElseGet(log::end);
-        Erasure erasure = new Erasure(streams, before);
-        if (!(mayBeTrimmed && before > 0) && !selections.hasMessage(erasure, 0)) {
+        return checked(new Erasure(streams, before), until, mayBeTrimmed, logId);
+    }
+
+    /**
+     * Selects the entries of streams below an offset. So a request that comes late or twice erases no newer entry.
+     *
+     * @param mayBeTrimmed as for {@link #ofStreams}
+     */
+    public Checked ofStreamsBefore(String streams, long before, boolean mayBeTrimmed) {
+        requireUnprotectedOrExpired(streams, Optional.empty());
+        UUID logId = logId();
+        long committed = shown.readers().end(ReadLevel.COMMITTED);
+        if (before > committed) {
+            throw RequestRefusedException.notCommitted(committed, "erase the entries below offset " + before);
+        }
+        return checked(new Erasure(streams, before), Optional.empty(), mayBeTrimmed, logId);
+    }
+
+    /** @throws OtherLogException unless the primary has this log */
+    public void requireLog(UUID expected) {
+        UUID present = logId();
+        if (!present.equals(expected)) {
+            throw new OtherLogException(expected, present);
+        }
+    }
+
+    private Checked checked(Erasure erasure, Optional<Instant> until, boolean mayBeTrimmed, UUID logId) {
+        String streams = erasure.streams();
+        if (!(mayBeTrimmed && erasure.before() > 0) && !selections.hasMessage(erasure, 0)) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE,
                     selections.lacksStreams(erasure)
                             ? "The log has no stream " + streams + ": check the name" + ifTrimmed()
                             : "No message of " + streams
                                     + until.map(time -> " from before " + time + " is left, or there never was one")
-                                            .orElse(" is left: all are erased or trimmed" + ifTrimmed()));
+                                            .orElse((erasure.before() < log.end()
+                                                            ? " below offset " + erasure.before()
+                                                            : "")
+                                                    + " is left: all are erased or trimmed" + ifTrimmed()));
         }
         return new Checked(
                 erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);

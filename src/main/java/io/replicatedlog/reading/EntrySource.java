@@ -37,6 +37,11 @@ public interface EntrySource {
         return this;
     }
 
+    /** The same source, whose pages forwards have the erasures that select its entries, as those of the whole log do. */
+    default EntrySource withErasures() {
+        return this;
+    }
+
     /** Returns true if pages from an offset on leave erased entries out; for a prefix, also if they may. Reads no page. */
     default boolean lacksErased(long from) {
         return false;
@@ -59,7 +64,19 @@ public interface EntrySource {
     long end();
 
     /** The offset after {@code count} entries from an offset on, but not above {@code end}; at least {@code from}. */
-    long endAfter(long from, long count, long end);
+    default long endAfter(long from, long count, long end) {
+        long next = from;
+        long left = count;
+        while (left > 0 && left < end - next) {
+            Page page = page(next, (int) Math.min(left, LogPages.PAGE_ENTRIES), LogPages.PAGE_BYTES);
+            if (page.next() == next) {
+                break; // the log was replaced
+            }
+            left -= page.entries().size();
+            next = page.next();
+        }
+        return Math.max(from, left == 0 ? Math.min(next, end) : end);
+    }
 
     /** Waits in {@link WaitingReaders} until there may be an entry at or after an offset. */
     CompletableFuture<Void> await(long from);

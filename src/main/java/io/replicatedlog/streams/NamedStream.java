@@ -1,6 +1,7 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.TrimmedException;
@@ -13,6 +14,7 @@ import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -118,6 +120,12 @@ record NamedStream(
     }
 
     @Override
+    public EntrySource withErasures() {
+        return new WithErasures(
+                this, name, shown, Optional.of(new NamedStream(Erasure.STREAM, log, shown, index, extendIndex, false)));
+    }
+
+    @Override
     public boolean lacksErased(long from) {
         long end = index.catchUp();
         long erasedBefore = erasedBefore(end);
@@ -138,7 +146,7 @@ record NamedStream(
     }
 
     /** Checks that no entry of this stream from an offset on was trimmed. */
-    private void requireKept(long from) {
+    void requireKept(long from) {
         if (index.lacks(name, from)) {
             long start = log.start();
             throw new TrimmedException(from, start, log.epochBefore(start));

@@ -10,6 +10,7 @@ import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The committed entries of all streams whose names start with a prefix. Filters the log, and so needs no index. */
@@ -60,6 +61,11 @@ record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased)
     }
 
     @Override
+    public EntrySource withErasures() {
+        return new WithErasures(this, prefix + '*', shown, Optional.empty());
+    }
+
+    @Override
     public boolean lacksErased(long from) {
         return !showsErased && shown.erasuresOf(from).anyMatch(this::maySelect);
     }
@@ -82,21 +88,6 @@ record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased)
     @Override
     public long end() {
         return shown.readers().end(ReadLevel.COMMITTED);
-    }
-
-    @Override
-    public long endAfter(long from, long count, long end) {
-        long next = from;
-        long left = count;
-        while (left > 0 && left < end - next) {
-            Page page = page(next, (int) Math.min(left, LogPages.PAGE_ENTRIES), LogPages.PAGE_BYTES);
-            if (page.next() == next) {
-                break; // the log was replaced
-            }
-            left -= page.entries().size();
-            next = page.next();
-        }
-        return Math.max(from, left == 0 ? Math.min(next, end) : end);
     }
 
     /** Any committed entry ends the wait. */

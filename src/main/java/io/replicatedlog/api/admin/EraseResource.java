@@ -8,6 +8,7 @@ import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
+import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.erasure.ErasureRequests.Cause;
 import io.replicatedlog.erasure.ErasureRequests.Checked;
@@ -46,9 +47,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** {@code POST /api/v1/erase}: erases streams or one entry. Any node accepts the request and forwards it to the primary. */
 @Path("/v1/erase")
@@ -67,6 +70,8 @@ public class EraseResource {
     private static final String STREAMS = "streams";
     private static final String UNTIL = "until";
     private static final String OFFSET = "offset";
+    private static final String BEFORE = "before";
+    private static final String LOG_ID = "logId";
     private static final String REASON = "reason";
     private static final String TRIMMED = "trimmed";
     private static final String DRY_RUN = "dryRun";
@@ -99,7 +104,7 @@ public class EraseResource {
      * @param keptFiles of the primary, which no erasure changes
      * @param erased counted just before the erasure
      */
-    @JsonbPropertyOrder({OFFSET, "timestamp", "before", "keptFiles", "erased"})
+    @JsonbPropertyOrder({OFFSET, "timestamp", BEFORE, "keptFiles", "erased"})
     public record ErasureDocument(
             long offset, long timestamp, long before, List<String> keptFiles, PreviewDocument erased) {}
 
@@ -118,7 +123,7 @@ public class EraseResource {
                 .thenCompose(bytes -> {
                     Map<String, String> members = new HashMap<>();
                     JsonBody.parse(bytes, (name, value, parser) -> members.put(name, member(name, value, parser)));
-                    Supplier<Checked> selection = selection(members, permit);
+                    Supplier<Checked> selection = inLog(members.get(LOG_ID), selection(members, permit));
                     return shutdown.unlessStopped(toPrimary.send(
                             request,
                             "POST",
@@ -167,13 +172,22 @@ public class EraseResource {
         return Response.ok(document, MediaType.APPLICATION_JSON_TYPE).build();
     }
 
+    /** @param logId {@code null} for any log */
+    private Supplier<Checked> inLog(String logId, Supplier<Checked> selection) {
+        Optional<UUID> expected = LogIds.parse(logId);
+        return () -> {
+            expected.ifPresent(node.erasures()::requireLog);
+            return selection.get();
+        };
+    }
+
     /** @return checks the erasure against the log, at the primary */
     private Supplier<Checked> selection(Map<String, String> members, Permit permit) {
         if (members.containsKey(STREAMS) == members.containsKey(OFFSET)
-                || members.containsKey(OFFSET) && members.containsKey(UNTIL)) {
+                || Stream.of(OFFSET, UNTIL, BEFORE).filter(members::containsKey).count() > 1) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST,
-                    "Send either \"streams\", such as \"customer-17\" or \"mail-*\", optionally with \"until\", or one \"offset\"");
+                    "Send either \"streams\", such as \"customer-17\" or \"mail-*\", optionally with \"until\" or \"before\", or one \"offset\"");
         }
         boolean mayBeTrimmed = Boolean.parseBoolean(members.get(TRIMMED));
         if (mayBeTrimmed && members.containsKey(UNTIL)) {
@@ -200,20 +214,25 @@ public class EraseResource {
                             + StreamName.ALLOWED);
         }
         permit.requireErase(streams);
+        if (members.containsKey(BEFORE)) {
+            long before = Query.number(BEFORE, members.get(BEFORE), 0, 0, Query.MAX_OFFSET);
+            return () -> node.erasures().ofStreamsBefore(streams, before, mayBeTrimmed);
+        }
         Optional<Instant> until = Optional.ofNullable(members.get(UNTIL)).map(EraseResource::pastTime);
         return () -> node.erasures().ofStreams(streams, until, mayBeTrimmed);
     }
 
     private static String member(String name, Event value, JsonParser parser) {
-        if (!List.of(STREAMS, UNTIL, OFFSET, REASON, TRIMMED, DRY_RUN).contains(name)) {
+        if (!List.of(STREAMS, UNTIL, BEFORE, OFFSET, LOG_ID, REASON, TRIMMED, DRY_RUN)
+                .contains(name)) {
             throw BadRequestProblem.unread(
                     name,
-                    "the body has \"streams\" and \"until\", or \"offset\", and \"reason\", \"trimmed\" and \"dryRun\"");
+                    "the body has \"streams\" and \"until\" or \"before\", or \"offset\", and \"logId\", \"reason\", \"trimmed\" and \"dryRun\"");
         }
         if (TRIMMED.equals(name) || DRY_RUN.equals(name)) {
             return Boolean.toString(JsonBody.isTrue(name, value));
         }
-        boolean isOffset = OFFSET.equals(name);
+        boolean isOffset = OFFSET.equals(name) || BEFORE.equals(name);
         if (value != (isOffset ? Event.VALUE_NUMBER : Event.VALUE_STRING)) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST, '"' + name + "\" must be a JSON " + (isOffset ? "number" : "string"));

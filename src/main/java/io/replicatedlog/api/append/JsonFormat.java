@@ -13,7 +13,6 @@ import jakarta.json.stream.JsonParser.Event;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -129,7 +128,6 @@ final class JsonFormat implements BodyFormat {
 
     /** Reads an array of objects, each with the {@code message} or the {@code messages} of one stream. */
     private static void readEntries(Event element, JsonParser parser, Builder request) {
-        Set<String> streams = new HashSet<>();
         for (Event next = element; next != Event.END_ARRAY; next = parser.next()) {
             if (next != Event.START_OBJECT) {
                 throw new BadRequestProblem(ProblemType.BAD_REQUEST, NOT_ENTRIES);
@@ -151,11 +149,6 @@ final class JsonFormat implements BodyFormat {
             }
             if (single != null) {
                 request.add(JsonBody.utf8(single));
-            }
-            if (!entry.stream().isEmpty() && !streams.add(entry.stream())) {
-                throw new BadRequestProblem(
-                        ProblemType.INVALID_STREAM,
-                        "Stream " + entry.stream() + " is there twice; send all of its \"messages\" in one entry");
             }
             request.nameFrom(first, entry.stream());
         }

@@ -2,6 +2,7 @@ package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
 import static io.replicatedlog.api.read.ReadParameters.ERASED;
+import static io.replicatedlog.api.read.ReadParameters.ERASURES;
 import static io.replicatedlog.api.read.ReadParameters.ORDER;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
@@ -78,7 +79,7 @@ public class EntriesResource {
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ORDER})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ERASURES, ORDER})
     @LimitedRoles(Scope.READS_PREFIX)
     public void entries(
             @Context HttpServletRequest request,
@@ -93,7 +94,7 @@ public class EntriesResource {
 
     /** The headers of {@link #entries}. */
     @HEAD
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ERASURES})
     @LimitedRoles(Scope.READS_PREFIX)
     public void end(
             @Context HttpServletRequest request,
@@ -111,7 +112,7 @@ public class EntriesResource {
 
     @GET
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @Reads(query = {"from", "level", SINCE, AS, ERASED})
+    @Reads(query = {"from", "level", SINCE, AS, ERASED, ERASURES})
     @LimitedRoles(Scope.READS_PREFIX)
     public void events(
             @Context HttpServletRequest request,

@@ -21,12 +21,14 @@ record ReadParameters(
         String until,
         String as,
         String erased,
+        String erasures,
         String order) {
 
     static final String SINCE = "since";
     static final String UNTIL = "until";
     static final String AS = "as";
     static final String ERASED = "erased";
+    static final String ERASURES = "erasures";
     static final String ORDER = "order";
 
     static final String LAST_EVENT_ID = "Last-Event-ID";
@@ -45,13 +47,14 @@ record ReadParameters(
                 query.apply(UNTIL),
                 query.apply(AS),
                 query.apply(ERASED),
+                query.apply(ERASURES),
                 query.apply(ORDER));
     }
 
     /** The same parameters, starting at the end unless they say otherwise. */
     ReadParameters fromEnd() {
         return from == null && since == null
-                ? new ReadParameters("end", limit, level, waitMs, null, until, as, erased, order)
+                ? new ReadParameters("end", limit, level, waitMs, null, until, as, erased, erasures, order)
                 : this;
     }
 
@@ -63,12 +66,24 @@ record ReadParameters(
         return as != null;
     }
 
-    /** The source with its erased entries, if the client asks for them. */
+    /** The source with its erased entries and its erasures, if the client asks for them. */
     EntrySource shown(EntrySource source) {
-        if (erased != null && !"show".equals(erased)) {
-            throw new BadRequestProblem(ProblemType.BAD_REQUEST, "\"erased\" must be \"show\", or absent");
+        EntrySource entries = isShown(ERASED, erased) ? source.withErased() : source;
+        if (!isShown(ERASURES, erasures)) {
+            return entries;
         }
-        return erased == null ? source : source.withErased();
+        if ("last".equals(from) || "newest".equals(order)) {
+            throw new BadRequestProblem(
+                    ProblemType.BAD_REQUEST, "erasures=show cannot be combined with from=last or order=newest");
+        }
+        return entries.withErasures();
+    }
+
+    private static boolean isShown(String name, String value) {
+        if (value != null && !"show".equals(value)) {
+            throw new BadRequestProblem(ProblemType.BAD_REQUEST, '"' + name + "\" must be \"show\", or absent");
+        }
+        return value != null;
     }
 
     /** Returns whether the read goes backwards. */

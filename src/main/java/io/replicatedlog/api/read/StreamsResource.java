@@ -2,6 +2,7 @@ package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
 import static io.replicatedlog.api.read.ReadParameters.ERASED;
+import static io.replicatedlog.api.read.ReadParameters.ERASURES;
 import static io.replicatedlog.api.read.ReadParameters.ORDER;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
@@ -102,7 +103,7 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ORDER})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ERASURES, ORDER})
     @LimitedRoles(Scope.READS_NAME)
     public void read(
             @Context HttpServletRequest request,
@@ -116,7 +117,7 @@ public class StreamsResource {
     /** The headers of {@link #read}. */
     @HEAD
     @Path("/{name}")
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED})
+    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ERASURES})
     @LimitedRoles(Scope.READS_NAME)
     public void end(
             @Context HttpServletRequest request,
@@ -130,7 +131,7 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @Reads(query = {"from", "level", SINCE, AS, ERASED})
+    @Reads(query = {"from", "level", SINCE, AS, ERASED, ERASURES})
     @LimitedRoles(Scope.READS_NAME)
     public void follow(
             @Context HttpServletRequest request,

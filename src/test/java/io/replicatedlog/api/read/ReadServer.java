@@ -80,7 +80,16 @@ public final class ReadServer implements AutoCloseable {
                     .write(out);
         } else {
             ReadParameters given = new ReadParameters(
-                    query.get("from"), query.get("limit"), null, null, null, null, null, query.get("erased"), null);
+                    query.get("from"),
+                    query.get("limit"),
+                    null,
+                    null,
+                    null,
+                    null,
+                    null,
+                    query.get("erased"),
+                    query.get("erasures"),
+                    null);
             EntrySource source = given.shown(source(node, path, query.get("prefix")));
             Excerpt excerpt = node.logReads()
                     .read(source, given.request(source, ReadFormat.PAGE, 0, Permit.OPEN), Runnable::run, wait -> {})

@@ -7,6 +7,7 @@ import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.Json;
 import java.io.File;
@@ -68,6 +69,7 @@ class DocumentsIT {
         "operations, 3",
         "personal-data, 3",
         "positions, 1",
+        "postgres, 4",
         "upgrade, 1"
     })
     void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {
@@ -80,7 +82,16 @@ class DocumentsIT {
         Path examples = Files.createSymbolicLink(
                 elsewhere.resolve("examples"), Path.of("examples").toAbsolutePath());
         Path bin = Recipe.installProgram(elsewhere);
-        try {
+        try (Postgres postgres = "postgres".equals(page) ? new Postgres() : null) {
+            Map<String, String> databases = postgres == null
+                    ? Map.of()
+                    : Map.of(
+                            "SHOP",
+                            postgres.newDatabase().url(),
+                            "REPORTS",
+                            postgres.newDatabase().url(),
+                            "PGPASSWORD",
+                            Postgres.PASSWORD);
             for (Recipe recipe : recipes) {
                 cluster.awaitAllCaughtUp();
                 ProcessBuilder bash = new ProcessBuilder().directory(elsewhere.toFile());
@@ -88,6 +99,7 @@ class DocumentsIT {
                 bash.environment().put("REPLICATEDLOG_URL", String.join(",", urls));
                 bash.environment().putAll(Map.of("PYTHONDONTWRITEBYTECODE", "1", "REPLICATEDLOG_WARM_UP", "off"));
                 bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
+                bash.environment().putAll(databases);
                 recipe.cook(bash);
             }
         } finally {

@@ -204,7 +204,8 @@ class ShopIT {
                     .join();
         }
 
-        sql("INSERT INTO outbox VALUES ('" + key + "', 'report', 'sent', 0), (RANDOM_UUID(), 'report', 'unsent', 0)");
+        sql("INSERT INTO outbox (id, stream, message, since) VALUES ('" + key
+                + "', 'report', 'sent', 0), (RANDOM_UUID(), 'report', 'unsent', 0)");
 
         soon().until(() -> sql("SELECT * FROM outbox").contains("(0 rows"));
         assertThat(messages("report")).containsExactly("sent", "unsent");

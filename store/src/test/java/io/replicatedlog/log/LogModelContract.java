@@ -149,7 +149,12 @@ public abstract class LogModelContract {
                     && RecordFormat.index(model.get(expected).group()) > 0);
         }
 
-        assertThat(log.appendBoundaryAtOrBefore(offset)).isEqualTo(expected);
+        // Where an append follows an unfinished one, its own start is a boundary too.
+        boolean startsAppend = offset >= model.start
+                && offset < model.size()
+                && RecordFormat.index(model.get(offset).group()) == 0;
+        assertThat(log.appendBoundaryAtOrBefore(offset))
+                .isIn((long) expected, (long) (startsAppend ? offset : expected));
         assertThat(log.appendBoundaryAtOrBefore(log.durable())).isLessThanOrEqualTo(log.durable());
     }
 

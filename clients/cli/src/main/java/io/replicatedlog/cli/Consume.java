@@ -122,6 +122,11 @@ final class Consume implements Callable<Integer> {
             description = "Where a consumer without a position begins. Default: start.")
     String from = "start";
 
+    @Option(
+            names = "--erasures",
+            description = "Also pass on the erasures of these streams, in order with the entries.")
+    boolean hasErasures;
+
     @Option(names = "--handler-timeout", paramLabel = "SECONDS", description = "The limit of one attempt. Default: 60.")
     int handlerSeconds = 60;
 
@@ -195,7 +200,8 @@ final class Consume implements Callable<Integer> {
             throw connection.misuse("--window must be from the number of --parallel to " + MAX_WINDOW);
         }
         ConsumerOptions start = "end".equals(from) ? new ConsumerOptions().fromEnd() : new ConsumerOptions();
-        return (window == null ? start : start.maxUnacknowledged(window))
+        ConsumerOptions chosen = hasErasures ? start.withErasures() : start;
+        return (window == null ? chosen : chosen.maxUnacknowledged(window))
                 .pauseAfter(pauseAfter)
                 .parallel(parallel)
                 .attempts(attempts)

@@ -39,6 +39,8 @@ final class Program {
             ListStreams.class,
             Consume.class,
             ListConsumers.class,
+            RelayOutbox.class,
+            MirrorStreams.class,
             ShowStatus.class,
             ChangeMembers.class,
             Promote.class,
@@ -142,7 +144,8 @@ final class Program {
             // The value may be a token.
             cause = "Unknown option " + unmatched.getUnmatched().get(0).split("=", 2)[0];
         }
-        shell.complain(cause);
+        // A database's URL without its option may have a password.
+        shell.complain(cause.replaceAll("(postgres(ql)?://)(?!user@host)[^']*", "$1..."));
         shell.toErrors(wrong.getCommandLine().getUsageMessage());
         return MISUSED;
     }

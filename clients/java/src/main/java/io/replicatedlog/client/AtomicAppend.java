@@ -5,7 +5,10 @@ import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.client.internal.json.MessageJson;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,28 +25,43 @@ import java.util.stream.Stream;
  *         .add("account-2", "+30").expect("account-2", second.next()));
  * }</pre>
  *
- * <p>The messages of one stream are stored next to each other. The streams follow in the order of their first messages.
+ * <p>The messages of one stream are stored next to each other, unless you call {@link #inOrder}. The streams follow in the order of
+ * their first messages.
  */
 public final class AtomicAppend {
 
-    /** By the name of the stream, which is empty for messages without a stream. */
-    private final Map<String, List<String>> messages;
+    /** {@code null} without messages. */
+    private final Part last;
 
     private final Map<String, Bookmark> expected;
+    private final boolean isInOrder;
+
+    /**
+     * The messages of one call. Appends share their earlier parts, so adding takes constant time.
+     *
+     * @param stream empty for messages without a stream
+     */
+    private record Part(Part earlier, String stream, List<String> messages) {}
 
     /** Creates an append without messages and conditions. */
     public AtomicAppend() {
-        this(Map.of(), Map.of());
+        this(null, Map.of(), false);
     }
 
-    private AtomicAppend(Map<String, List<String>> messages, Map<String, Bookmark> expected) {
-        this.messages = messages;
+    private AtomicAppend(Part last, Map<String, Bookmark> expected, boolean isInOrder) {
+        this.last = last;
         this.expected = expected;
+        this.isInOrder = isInOrder;
     }
 
     /** Returns an append of messages that have no stream. */
     static AtomicAppend withoutStream(List<String> messages) {
         return new AtomicAppend().with("", messages);
+    }
+
+    /** Stores all messages in the order in which they are added. Nodes before release 0.6.0 refuse a stream that is added twice. */
+    public AtomicAppend inOrder() {
+        return new AtomicAppend(last, expected, true);
     }
 
     /**
@@ -61,14 +79,22 @@ public final class AtomicAppend {
     }
 
     private AtomicAppend with(String stream, List<String> more) {
-        if (more.isEmpty()) {
-            return this;
+        return more.isEmpty() ? this : new AtomicAppend(new Part(last, stream, List.copyOf(more)), expected, isInOrder);
+    }
+
+    /** The messages of each stream, as the log gets them. */
+    private Collection<Map.Entry<String, List<String>>> runs() {
+        Deque<Map.Entry<String, List<String>>> parts = new ArrayDeque<>();
+        for (Part part = last; part != null; part = part.earlier()) {
+            parts.addFirst(Map.entry(part.stream(), part.messages()));
         }
-        List<String> ofStream = new ArrayList<>(messages.getOrDefault(stream, List.of()));
-        ofStream.addAll(more);
-        Map<String, List<String>> all = new LinkedHashMap<>(messages);
-        all.put(stream, List.copyOf(ofStream));
-        return new AtomicAppend(all, expected);
+        if (isInOrder) {
+            return parts;
+        }
+        Map<String, List<String>> byStream = new LinkedHashMap<>();
+        parts.forEach(part -> byStream.computeIfAbsent(part.getKey(), any -> new ArrayList<>())
+                .addAll(part.getValue()));
+        return byStream.entrySet();
     }
 
     /**
@@ -81,11 +107,13 @@ public final class AtomicAppend {
     public AtomicAppend expect(String stream, Bookmark end) {
         Map<String, Bookmark> all = new LinkedHashMap<>(expected);
         all.put(Selection.requireName(stream), Objects.requireNonNull(end, "end"));
-        return new AtomicAppend(messages, all);
+        return new AtomicAppend(last, all, isInOrder);
     }
 
     int messageCount() {
-        return messages.values().stream().mapToInt(List::size).sum();
+        return Stream.iterate(last, Objects::nonNull, Part::earlier)
+                .mapToInt(part -> part.messages().size())
+                .sum();
     }
 
     /** Returns the ids of the logs that the conditions come from; empty for a condition that names no log. */
@@ -99,12 +127,12 @@ public final class AtomicAppend {
      * @throws IllegalArgumentException if there is no message, or if {@link MessageJson} rejects one
      */
     byte[] json(int maxMessageBytes) {
-        if (messages.isEmpty()) {
+        if (last == null) {
             throw new IllegalArgumentException("An append needs at least one message");
         }
         ByteArrayOutputStream json = new ByteArrayOutputStream();
         String before = "\"entries\":[{";
-        for (Map.Entry<String, List<String>> stream : messages.entrySet()) {
+        for (Map.Entry<String, List<String>> stream : runs()) {
             before += (stream.getKey().isEmpty() ? "" : "\"stream\":\"" + stream.getKey() + "\",") + "\"messages\":[\"";
             for (String message : stream.getValue()) {
                 json.writeBytes(before.getBytes(US_ASCII));

@@ -46,6 +46,15 @@ public class Feed {
     }
 
     /**
+     * Returns this feed with the {@linkplain FeedEvent.Entry#erasure erasures} that select its entries, in order with the entries.
+     * The message of an erasure is {@code {"streams":"order-17","before":9120}} or {@code {"offset":9120}}. Nodes before release
+     * 0.6.0 refuse the reads of this feed, and no node reads it backwards.
+     */
+    public Feed withErasures() {
+        return new Feed(reader, selection.withErasures());
+    }
+
+    /**
      * Reads a page:
      *
      * <pre>{@code
@@ -66,6 +75,16 @@ public class Feed {
      */
     public CompletionStage<FeedPage> read(Bookmark from, int limit, Level level) {
         return reader.stage(page(from, limit, level));
+    }
+
+    /**
+     * Reads a page. If the feed has no entry at or after the bookmark, the node waits for one, for a second at most.
+     *
+     * @see #read(Bookmark, int, Level)
+     */
+    public CompletionStage<FeedPage> poll(Bookmark from, int limit, Level level) {
+        return new Feed(reader, new Selection(selection.path() + "waitMs=1000&", selection.isStream()))
+                .read(from, limit, level);
     }
 
     /**

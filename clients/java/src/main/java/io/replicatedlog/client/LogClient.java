@@ -255,6 +255,18 @@ public class LogClient implements AutoCloseable {
         return erase(ClientJson.newObject().add("streams", streams).add("until", until.toString()), reason);
     }
 
+    /**
+     * Erases the messages before a bookmark, like {@link #erase(String, String)}, also those that the log has trimmed. A call that
+     * comes late or twice erases no newer entry, and none of another log. Nodes before release 0.6.0 refuse the call.
+     */
+    public CompletionStage<Erased> eraseBefore(String streams, Bookmark end, String reason) {
+        JsonObjectBuilder selection = ClientJson.newObject()
+                .add("streams", streams)
+                .add("before", end.offset())
+                .add("trimmed", true);
+        return erase(end.logId().isEmpty() ? selection : selection.add("logId", end.logId()), reason);
+    }
+
     /** Erases the message of one committed entry, like {@link #erase(String, String)}. */
     public CompletionStage<Erased> eraseEntry(long offset, String reason) {
         return erase(ClientJson.newObject().add("offset", offset), reason);

@@ -12,8 +12,6 @@ record Selection(String path, boolean isStream) {
 
     static final Selection WHOLE_LOG = new Selection("/api/v1/entries?", false);
 
-    private static final String WITH_ERASED = "erased=show&";
-
     private static final Pattern NAME = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9_.~:-]{0,200}\\*");
 
@@ -28,7 +26,15 @@ record Selection(String path, boolean isStream) {
     }
 
     Selection withErased() {
-        return path.endsWith(WITH_ERASED) || equals(WHOLE_LOG) ? this : new Selection(path + WITH_ERASED, isStream);
+        return with("erased=show&");
+    }
+
+    Selection withErasures() {
+        return with("erasures=show&");
+    }
+
+    private Selection with(String parameter) {
+        return path.contains(parameter) || equals(WHOLE_LOG) ? this : new Selection(path + parameter, isStream);
     }
 
     /** @throws IllegalArgumentException if the log does not accept the name of a stream */

@@ -52,6 +52,12 @@ class ConsumerThreadsTest {
                 return;
             }
             exchange.getResponseHeaders().set("Log-Id", "log");
+            if (exchange.getRequestURI()
+                    .getQuery()
+                    .contains("level=linearizable")) { // whether a waiting entry is erased
+                HttpNode.send(exchange, 200, "{\"entries\":[],\"next\":2,\"start\":0,\"committed\":2}");
+                return;
+            }
             boolean hasEntries = exchange.getRequestURI().getPath().endsWith("orders");
             HttpNode.sendEntries(exchange, HttpNode.from(exchange), hasEntries ? 2 : 0);
             exchange.getResponseBody().flush();

@@ -24,7 +24,8 @@ import java.util.logging.Logger;
 /**
  * Appends a message exactly once if a transaction commits, and never if it rolls back. The transaction writes a row.
  * A task appends the row with its UUID as the idempotency key, and then deletes the row. So the log ignores the repeat
- * after a crash, and every instance may run the task. The messages have no order.
+ * after a crash, and every instance may run the task. A stream keeps the order of its rows, because only
+ * its oldest row is under way. With PostgreSQL, use the command {@code replicated-log outbox} instead.
  */
 @ApplicationScoped
 public class Outbox {
@@ -47,7 +48,8 @@ public class Outbox {
 
     void add(String stream, String message) {
         log.stream(stream); // throws for an invalid name, whose row would block the rows behind it
-        database.execute("INSERT INTO outbox VALUES (?, ?, ?, NULL)", UUID.randomUUID(), stream, message);
+        database.execute(
+                "INSERT INTO outbox (id, stream, message) VALUES (?, ?, ?)", UUID.randomUUID(), stream, message);
     }
 
     void start(@Observes Startup event) {
@@ -73,7 +75,8 @@ public class Outbox {
         database.execute("UPDATE outbox SET since = ? WHERE since IS NULL", end);
         List<Row> rows = database.query(
                 row -> new Row(row.getString(1), row.getString(2), row.getString(3), row.getLong(4)),
-                "SELECT id, stream, message, since FROM outbox WHERE since IS NOT NULL LIMIT 500");
+                "SELECT id, stream, message, since FROM outbox WHERE since IS NOT NULL"
+                        + " AND place IN (SELECT min(place) FROM outbox GROUP BY stream) ORDER BY place LIMIT 500");
         database.execute("CHECKPOINT"); // H2 shows a commit a moment before the file has it
 
         List<CompletableFuture<Appended>> answers =

@@ -40,6 +40,7 @@ public final class EntryPost implements Receiver {
         this.url = ServiceUrl.parse(url);
         this.token = token;
         this.waitOn = limits.waitOn();
+
         SSLSocketFactory sockets = this.url.isSecure()
                 ? tls.map(SSLContext::getSocketFactory)
                         .orElseGet(() -> (SSLSocketFactory) SSLSocketFactory.getDefault())
@@ -81,6 +82,9 @@ public final class EntryPost implements Receiver {
         request.addHeader("ce-time", Instant.ofEpochMilli(entry.timestamp()));
         request.addHeader("ce-offset", entry.offset());
         request.addHeader("ce-generation", entry.generation());
+        if (entry.erasure()) {
+            request.addHeader("ce-erasure", "true");
+        }
         if (!entry.by().isEmpty()) {
             request.addHeader("ce-by", PercentEncoding.forHeader(entry.by()));
         }

@@ -108,6 +108,7 @@ public final class EntryProgram implements Receiver {
         variables.put("REPLICATEDLOG_STREAM", entry.stream());
         variables.put("REPLICATEDLOG_TIMESTAMP", Long.toString(entry.timestamp()));
         variables.put("REPLICATEDLOG_BY", PercentEncoding.forEnvironment(entry.by()));
+        variables.put("REPLICATEDLOG_ERASURE", Boolean.toString(entry.erasure()));
         variables.put("REPLICATEDLOG_LOG_ID", entry.logId());
         variables.put("REPLICATEDLOG_GENERATION", Long.toString(entry.generation()));
         try {

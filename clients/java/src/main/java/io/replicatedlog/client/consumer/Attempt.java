@@ -148,6 +148,11 @@ final class Attempt implements Delivery {
     }
 
     @Override
+    public boolean erasure() {
+        return entry.erasure();
+    }
+
+    @Override
     public long offset() {
         return entry.offset();
     }

@@ -408,7 +408,8 @@ final class Backlog {
 
     private String retryOrGiveUp(Attempt attempt, String error, long askedMs, long nowMs) {
         String why = "attempt " + attempt.attempt() + " at " + attempt + " failed: " + error;
-        if (attempt.attempt() >= attempts() && attempt.state != State.GIVEN_UP) {
+        boolean isKept = options.hasErasures() && attempt.erasure(); // or the copies would stay
+        if (attempt.attempt() >= attempts() && attempt.state != State.GIVEN_UP && !isKept) {
             // A further attempt follows only if the log has refused the first record, possibly for its size.
             window.resize(
                     attempt,

@@ -26,10 +26,11 @@ public final class ConsumerOptions {
     private final long closeTimeoutMs;
     private final int pauseAfter;
     private final boolean isFromEnd;
+    private final boolean hasErasures;
 
     /** Creates the default options. */
     public ConsumerOptions() {
-        this(15_000, Integer.MAX_VALUE, 0, 1, false, 10_000, Integer.MAX_VALUE, false);
+        this(15_000, Integer.MAX_VALUE, 0, 1, false, 10_000, Integer.MAX_VALUE, false, false);
     }
 
     private ConsumerOptions(
@@ -40,7 +41,8 @@ public final class ConsumerOptions {
             boolean isOnDemand,
             long closeTimeoutMs,
             int pauseAfter,
-            boolean isFromEnd) {
+            boolean isFromEnd,
+            boolean hasErasures) {
         this.leaseMs = leaseMs;
         this.attempts = attempts;
         this.maxUnacknowledged = maxUnacknowledged;
@@ -49,6 +51,7 @@ public final class ConsumerOptions {
         this.closeTimeoutMs = closeTimeoutMs;
         this.pauseAfter = pauseAfter;
         this.isFromEnd = isFromEnd;
+        this.hasErasures = hasErasures;
     }
 
     /**
@@ -69,7 +72,8 @@ public final class ConsumerOptions {
                 isOnDemand,
                 closeTimeoutMs,
                 pauseAfter,
-                isFromEnd);
+                isFromEnd,
+                hasErasures);
     }
 
     /**
@@ -89,7 +93,8 @@ public final class ConsumerOptions {
                 isOnDemand,
                 closeTimeoutMs,
                 pauseAfter,
-                isFromEnd);
+                isFromEnd,
+                hasErasures);
     }
 
     /**
@@ -108,7 +113,8 @@ public final class ConsumerOptions {
                 isOnDemand,
                 closeTimeoutMs,
                 pauseAfter,
-                isFromEnd);
+                isFromEnd,
+                hasErasures);
     }
 
     /**
@@ -123,13 +129,29 @@ public final class ConsumerOptions {
             throw new IllegalArgumentException("Invalid parallel: expected 1 to " + MAX_PARALLEL + ", not " + streams);
         }
         return new ConsumerOptions(
-                leaseMs, attempts, maxUnacknowledged, streams, isOnDemand, closeTimeoutMs, pauseAfter, isFromEnd);
+                leaseMs,
+                attempts,
+                maxUnacknowledged,
+                streams,
+                isOnDemand,
+                closeTimeoutMs,
+                pauseAfter,
+                isFromEnd,
+                hasErasures);
     }
 
     /** Makes the consumer call its handler only as often as {@link LogConsumer#request} has allowed. */
     public ConsumerOptions onDemand() {
         return new ConsumerOptions(
-                leaseMs, attempts, maxUnacknowledged, parallel, true, closeTimeoutMs, pauseAfter, isFromEnd);
+                leaseMs,
+                attempts,
+                maxUnacknowledged,
+                parallel,
+                true,
+                closeTimeoutMs,
+                pauseAfter,
+                isFromEnd,
+                hasErasures);
     }
 
     /**
@@ -143,7 +165,15 @@ public final class ConsumerOptions {
             throw new IllegalArgumentException("Invalid closeTimeout " + limit + ": expected 0 to 1 h");
         }
         return new ConsumerOptions(
-                leaseMs, attempts, maxUnacknowledged, parallel, isOnDemand, limit.toMillis(), pauseAfter, isFromEnd);
+                leaseMs,
+                attempts,
+                maxUnacknowledged,
+                parallel,
+                isOnDemand,
+                limit.toMillis(),
+                pauseAfter,
+                isFromEnd,
+                hasErasures);
     }
 
     /**
@@ -161,13 +191,44 @@ public final class ConsumerOptions {
                 isOnDemand,
                 closeTimeoutMs,
                 requirePositive("pauseAfter", entries),
-                isFromEnd);
+                isFromEnd,
+                hasErasures);
     }
 
     /** Makes a consumer without a position begin at the end of the log, not at its start. A stored position always counts. */
     public ConsumerOptions fromEnd() {
         return new ConsumerOptions(
-                leaseMs, attempts, maxUnacknowledged, parallel, isOnDemand, closeTimeoutMs, pauseAfter, true);
+                leaseMs,
+                attempts,
+                maxUnacknowledged,
+                parallel,
+                isOnDemand,
+                closeTimeoutMs,
+                pauseAfter,
+                true,
+                hasErasures);
+    }
+
+    /**
+     * Makes the handler also receive the {@linkplain Delivery#erasure erasures} that select its streams, in order with the entries. In
+     * {@linkplain #parallel parallel}, an erasure waits for the earlier entries of its streams, and their later entries wait for it. An
+     * erasure is never set aside. Nodes before release 0.6.0 refuse the reads of such a consumer.
+     */
+    public ConsumerOptions withErasures() {
+        return new ConsumerOptions(
+                leaseMs,
+                attempts,
+                maxUnacknowledged,
+                parallel,
+                isOnDemand,
+                closeTimeoutMs,
+                pauseAfter,
+                isFromEnd,
+                true);
+    }
+
+    boolean hasErasures() {
+        return hasErasures;
     }
 
     private static int requirePositive(String option, int value) {

@@ -283,7 +283,7 @@ final class ConsumerRules {
                         owner.isEmpty() ? 0 : attemptsIfFatal(batch),
                         setbacksAfter(batch),
                         remarks(troubles, takeOversAfter(batch)))
-                .toJson();
+                .toJson(options.hasErasures());
         Request sent = new Request(alarm.nowMs());
         request = sent;
         sentMs = alarm.nowMs();

@@ -14,6 +14,14 @@ public interface Delivery {
         return "";
     }
 
+    /**
+     * Returns whether this is an erasure, as {@link ConsumerOptions#withErasures} asks for. Its stream is {@code log:erasures}, and its
+     * message is {@code {"streams":"order-17","before":9120}}, with a name or a prefix, or {@code {"offset":9120}}.
+     */
+    default boolean erasure() {
+        return false;
+    }
+
     /** Returns the offset of the entry in the log. */
     long offset();
 

@@ -10,6 +10,7 @@ final class ParallelWindow extends Window {
 
     private final int parallel;
     private final Lanes lanes = new Lanes();
+    private final OpenErasures erasures = new OpenErasures(open);
 
     ParallelWindow(int maxOpen, int parallel) {
         super(maxOpen);
@@ -33,14 +34,17 @@ final class ParallelWindow extends Window {
         Attempt fresh = nowMs < outage.freshAtMs()
                 ? null
                 : find(nowMs, room, attempt -> attempt.retry().outages() == 0);
-        return fresh != null || nowMs < outage.repeatAtMs() ? fresh : lanes.next(nowMs, any -> true);
+        return fresh != null || nowMs < outage.repeatAtMs() ? fresh : lanes.next(nowMs, erasures::allow);
     }
 
     /** Widens the window only as far as it must. */
     private Attempt find(long nowMs, Room room, Predicate<Attempt> isWanted) {
-        Attempt next = lanes.next(nowMs, isWanted);
+        Predicate<Attempt> mayBegin = isWanted.and(erasures::allow);
+        Attempt next = lanes.next(nowMs, mayBegin);
         while (next == null && canOpen(room)) {
-            next = lanes.add(openNext()) ? lanes.next(nowMs, isWanted) : null;
+            Attempt opened = openNext();
+            erasures.note(opened);
+            next = lanes.add(opened) && mayBegin.test(opened) ? lanes.next(nowMs, mayBegin) : null;
         }
         return next;
     }
@@ -88,6 +92,7 @@ final class ParallelWindow extends Window {
         attempt.state = State.VOID;
         deliveredCharacters += again.characters - attempt.characters;
         open.put(again.place(), again);
+        erasures.note(again);
         return again;
     }
 

@@ -8,6 +8,7 @@ import static java.util.stream.Collectors.toSet;
 
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Follower;
@@ -66,6 +67,7 @@ final class RunningConsumer implements LogConsumer {
     private final Supplier<LogClient> clients;
     private final int attempts;
     private final boolean isParallel;
+    private final boolean hasErasures;
     private final Executor executor;
     private final boolean isAnyThreadAllowed;
     private final AsyncEntryHandler handler;
@@ -125,6 +127,7 @@ final class RunningConsumer implements LogConsumer {
         this.attempts = options.attempts();
         this.executor = executor;
         this.isParallel = options.isParallel();
+        this.hasErasures = options.hasErasures();
         this.isAnyThreadAllowed = isAnyThreadAllowed && !isParallel;
         this.handler = handler;
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
@@ -453,7 +456,7 @@ final class RunningConsumer implements LogConsumer {
         @Override
         public void reread(String streams, Bookmark from, int most, Consumer<Reread> answer, Runnable failure) {
             send(
-                    () -> log.feed(streams).read(from, most, io.replicatedlog.client.Level.LINEARIZABLE),
+                    () -> feed(streams).read(from, most, io.replicatedlog.client.Level.LINEARIZABLE),
                     page -> {
                         Set<Long> kept = page.entries().stream()
                                 .map(FeedEvent.Entry::offset)
@@ -542,7 +545,7 @@ final class RunningConsumer implements LogConsumer {
                             mayDeliver);
             CompletableFuture<Follower> started = new CompletableFuture<>();
             tasks.add(() -> {
-                Follower follower = log.feed(streams).follow(from, receiver);
+                Follower follower = feed(streams).follow(from, receiver);
                 started.complete(follower);
                 if (streams.equals(assignment.positionStream())) {
                     positions = follower;
@@ -553,6 +556,12 @@ final class RunningConsumer implements LogConsumer {
                 });
             });
             return () -> tasks.add(() -> started.thenAccept(Follower::close));
+        }
+
+        private Feed feed(String streams) {
+            return hasErasures && streams.equals(assignment.streams())
+                    ? log.feed(streams).withErasures()
+                    : log.feed(streams);
         }
 
         /** Reads the entry that a record names. A failure ends the subscription. */

@@ -205,7 +205,8 @@ record StoredPosition(
         return json.get(name) instanceof JsonArray values ? values.stream() : Stream.empty();
     }
 
-    String toJson() {
+    /** @param hasErasures whether the writer receives erasures, which the server then counts as unread */
+    String toJson(boolean hasErasures) {
         JsonObjectBuilder json =
                 ClientJson.newObject().add("streams", streams).add("next", next).add("generation", generation);
         if (!owner.isEmpty()) {
@@ -217,6 +218,9 @@ record StoredPosition(
             if (!remarks.waiting().isEmpty()) {
                 json.add("waiting", remarks.waiting());
             }
+        }
+        if (hasErasures) {
+            json.add("erasures", true);
         }
         addUnlessZero(json, ATTEMPTS, attempts);
         addUnlessZero(json, "inARow", remarks.inARow());

@@ -1,0 +1,101 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.DatabaseAddress;
+import io.replicatedlog.postgres.OperatorNeededException;
+import io.replicatedlog.postgres.Run;
+import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.postgres.Work;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** A command that works between the log and a table of PostgreSQL. */
+abstract class DatabaseCommand implements Callable<Integer> {
+
+    /** An outage of the log is named after this time. */
+    private static final int TIMEOUT_SECONDS = 10;
+
+    /** A read waits a second for entries. */
+    private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
+
+    /** The highest limit that a node can have. */
+    private static final int MAX_MESSAGE_BYTES = 32 << 20;
+
+    final Shell shell;
+
+    @Mixin
+    Connection connection;
+
+    @Option(
+            names = "--database",
+            paramLabel = "URL",
+            description = "As for psql: postgresql://user@host:5432/name. Default: PGHOST, PGDATABASE and so on.")
+    String url = "";
+
+    @Option(names = "--print-schema", description = "Only print the SQL that creates the tables, for a migration.")
+    boolean printsSchema;
+
+    @Option(names = "--create", description = "First create the tables, if they are missing.")
+    boolean creates;
+
+    @Option(names = "--once", description = "End when nothing is left to do, or at the first outage.")
+    boolean isOnce;
+
+    DatabaseCommand(Shell shell) {
+        this.shell = shell;
+    }
+
+    /** @throws IllegalArgumentException if the name is invalid */
+    abstract Schema schema();
+
+    /** Checks the other arguments. */
+    abstract BiFunction<LogClient, Database, Work> work(Schema schema);
+
+    /** Completes the line "Stopped by a signal; …". */
+    abstract String afterSignal();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Schema schema = valid(this::schema);
+        if (printsSchema) {
+            try (Lines out = shell.lines(false)) {
+                out.write(schema.script().stripTrailing());
+            }
+            return 0;
+        }
+        BiFunction<LogClient, Database, Work> work = work(schema);
+        DatabaseAddress address = valid(() -> new DatabaseAddress(url, shell.environment()));
+        Duration timeout = connection.timeout(TIMEOUT_SECONDS);
+        shell.ending().reached(afterSignal());
+        try (Database database = new Database(address);
+                LogClient log = connection
+                        .client()
+                        .timeout(timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout)
+                        .maxMessageBytes(MAX_MESSAGE_BYTES)
+                        .build()) {
+            new Run(database, isOnce, shell::note)
+                    .of(work.apply(log, database), Optional.of(schema).filter(any -> creates));
+        } catch (OperatorNeededException e) {
+            throw new CommandFailure(e.getMessage(), e);
+        }
+        return 0;
+    }
+
+    private <T> T valid(Supplier<T> argument) {
+        try {
+            return argument.get();
+        } catch (IllegalArgumentException e) {
+            throw connection.misuse(e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.replicatedlog.cli;
+
+import io.replicatedlog.cli.calls.Age;
+import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.log.StreamName;
+import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.postgres.Work;
+import io.replicatedlog.postgres.outbox.Relay;
+import java.util.OptionalLong;
+import java.util.function.BiFunction;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(name = "outbox", description = "Append the rows of a table of PostgreSQL to the log, exactly once.")
+final class RelayOutbox extends DatabaseCommand {
+
+    @Parameters(arity = "0..1", paramLabel = "NAME", description = "Names the stream of receipts, outbox:NAME.")
+    String name = "";
+
+    @Option(names = "--table", paramLabel = "TABLE", description = "Default: outbox.")
+    String table = "outbox";
+
+    @Option(
+            names = "--keep",
+            paramLabel = "AGE",
+            description = "How long a sent row stays, for a restore of the log. Default: 7d.")
+    String keep = "7d";
+
+    @Option(
+            names = "--resend",
+            paramLabel = "OFFSET",
+            description = "Send the rows in doubt. The command names this offset when it stops.")
+    Long resend;
+
+    RelayOutbox(Shell shell) {
+        super(shell);
+    }
+
+    @Override
+    Schema schema() {
+        return new Schema("outbox", table);
+    }
+
+    @Override
+    BiFunction<LogClient, Database, Work> work(Schema schema) {
+        if (name.isEmpty() || !StreamName.isValid(Relay.RECEIPTS + name)) {
+            throw connection.misuse("NAME must have 1 to 193 of the characters A-Z a-z 0-9 - _ . ~ :");
+        }
+        Relay.Settings settings = new Relay.Settings(
+                name,
+                Age.of("--keep", keep, connection),
+                resend == null ? OptionalLong.empty() : OptionalLong.of(resend));
+        return (log, database) -> new Relay(log, database, schema, settings, shell::note);
+    }
+
+    @Override
+    String afterSignal() {
+        return "the next run sends the remaining rows";
+    }
+}

@@ -1,0 +1,100 @@
+package io.replicatedlog.postgres;
+
+import io.replicatedlog.client.LogException;
+import io.replicatedlog.client.RefusedException;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Repeats the steps of a {@link Work} through every outage of either side, and names each cause. Not thread-safe. */
+public final class Run {
+
+    private static final long FIRST_PAUSE_MS = 100;
+    private static final long LAST_PAUSE_MS = 5_000;
+
+    /** The same cause is named again after this time. */
+    private static final long REMINDER_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Some steps succeed during an outage, too. It is over when all work is done, or after this time without a failure. */
+    private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Database database;
+    private final boolean isOnce;
+    private final Consumer<String> notes;
+
+    private boolean isStarted;
+
+    /** Empty while the steps succeed. */
+    private String named = "";
+
+    private long namedNanos;
+    private long failedNanos;
+    private long pauseMs = FIRST_PAUSE_MS;
+
+    /** @param isOnce true to end when nothing is left to do, and at the first failure */
+    public Run(Database database, boolean isOnce, Consumer<String> notes) {
+        this.database = database;
+        this.isOnce = isOnce;
+        this.notes = notes;
+    }
+
+    /**
+     * @param toCreate the tables to create first, if they are missing
+     * @throws OperatorNeededException if waiting does not help
+     */
+    public void of(Work work, Optional<Schema> toCreate) throws InterruptedException {
+        while (true) {
+            try {
+                if (!isStarted) {
+                    start(work, toCreate);
+                }
+                if (!work.step()) {
+                    noteSuccess();
+                    if (isOnce) {
+                        return;
+                    }
+                    Thread.sleep(work.idleMs());
+                } else if (System.nanoTime() - failedNanos > SETTLED_NANOS) {
+                    noteSuccess();
+                }
+            } catch (SQLException e) {
+                await(work, e, database.explain(e), Database.isOutage(e));
+            } catch (LogException e) {
+                await(work, e, "the log: " + e.getMessage(), !(e instanceof RefusedException));
+            }
+        }
+    }
+
+    private void start(Work work, Optional<Schema> toCreate) throws SQLException {
+        if (toCreate.isPresent() && toCreate.get().create(database)) {
+            notes.accept("Created the table " + toCreate.get().table());
+        }
+        work.start();
+        isStarted = true;
+    }
+
+    private void await(Work work, Exception failure, String cause, boolean isOutage) throws InterruptedException {
+        if (isOnce || !isStarted && !isOutage) {
+            throw new OperatorNeededException("Cannot use " + cause, failure);
+        }
+        database.close();
+        if (!cause.equals(named) || System.nanoTime() - namedNanos > REMINDER_NANOS) {
+            named = cause;
+            namedNanos = System.nanoTime();
+            notes.accept("Waiting for " + cause);
+        }
+        work.failed(failure, cause);
+        Thread.sleep(pauseMs);
+        pauseMs = Math.min(LAST_PAUSE_MS, 2 * pauseMs);
+        failedNanos = System.nanoTime();
+    }
+
+    private void noteSuccess() {
+        if (!named.isEmpty()) {
+            notes.accept("Working again");
+        }
+        named = "";
+        pauseMs = FIRST_PAUSE_MS;
+    }
+}

@@ -1,0 +1,31 @@
+package io.replicatedlog.postgres;
+
+import io.replicatedlog.client.LogException;
+import java.sql.SQLException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/** Work between a database and the log, in steps. A step may fail or be killed at any moment; a {@link Run} then repeats it. */
+public interface Work {
+
+    /** Checks the tables and the rights. A failure that is no outage ends the command. */
+    void start() throws SQLException;
+
+    /** @return false if nothing was left to do */
+    boolean step() throws SQLException;
+
+    /** The pause after a step that had nothing to do. */
+    long idleMs();
+
+    /** Learns that a step has failed. */
+    void failed(Exception failure, String cause);
+
+    /** Waits for a call of the log, and throws its {@link LogException}. */
+    static <T> T answer(CompletionStage<T> call) {
+        try {
+            return call.toCompletableFuture().join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof LogException failure ? failure : e;
+        }
+    }
+}

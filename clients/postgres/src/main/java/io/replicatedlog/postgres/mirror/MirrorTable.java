@@ -1,0 +1,132 @@
+package io.replicatedlog.postgres.mirror;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.FeedEvent.Entry;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.Schema;
+import java.sql.SQLException;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The statements of a mirror. Each one changes the rows and moves the state, and does neither if the state is not where the caller
+ * has seen it. Text from the log is only ever a parameter. Not thread-safe.
+ */
+final class MirrorTable {
+
+    static final String COLUMNS = "log_offset, stream, at, writer, data, message, bytes";
+
+    private static final String MOVE =
+            "UPDATE ${table_state} SET next_offset = ? WHERE streams = ? AND log_id = ? AND next_offset = ? RETURNING true";
+
+    /** Above each character of a stream's name. */
+    private static final String HIGHEST = "\u007f";
+
+    private final Database database;
+    private final Schema schema;
+    private final String parser;
+
+    /** @param streams empty before the first run */
+    record State(String streams, Bookmark next) {
+
+        State at(long offset) {
+            return new State(streams, new Bookmark(next.logId(), offset));
+        }
+    }
+
+    /** @param functions the schema that has the functions */
+    MirrorTable(Database database, Schema schema, Schema functions) {
+        this.database = database;
+        this.schema = schema;
+        this.parser = functions.sql("${table_json}");
+    }
+
+    void require() throws SQLException {
+        schema.require(
+                database,
+                "SELECT " + COLUMNS + ", streams, log_id, next_offset, " + parser
+                        + "('{}') FROM ${table}, ${table_state} LIMIT 0");
+        String encoding = database.one("SHOW server_encoding", row -> row.getString(1));
+        if (!"UTF8".equals(encoding)) {
+            throw schema.wrong(
+                    "its database has the encoding " + encoding + ", and only UTF8 can hold every message", null);
+        }
+    }
+
+    State state() throws SQLException {
+        return database.one(
+                schema.sql("SELECT streams, log_id, next_offset FROM ${table_state}"),
+                row -> new State(row.getString(1), new Bookmark(row.getString(2), row.getLong(3))));
+    }
+
+    /** @return false if the state was not {@code old} */
+    boolean replace(State old, State state) throws SQLException {
+        return database.update(
+                        schema.sql("UPDATE ${table_state} SET streams = ?, log_id = ?, next_offset = ?"
+                                + " WHERE streams = ? AND log_id = ? AND next_offset = ?"),
+                        state.streams(),
+                        state.next().logId(),
+                        state.next().offset(),
+                        old.streams(),
+                        old.next().logId(),
+                        old.next().offset())
+                > 0;
+    }
+
+    /** @return false if the state was not {@code from} */
+    boolean insert(State from, long until, List<Entry> entries) throws SQLException {
+        return database.one(
+                schema.sql("WITH moved AS (" + MOVE + "), stored AS (INSERT INTO ${table} (" + COLUMNS + ")"
+                        + """
+                         SELECT log_offset, stream, timestamptz 'epoch' + ms * interval '1 ms', nullif(writer, ''),
+                            CASE WHEN hex = '' THEN data END, CASE WHEN hex <> '' OR data IS NULL THEN message END,
+                            decode(nullif(hex, ''), 'hex')
+                        FROM (SELECT ?::text[] AS texts FROM moved) page,
+                            unnest(?::bigint[], ?::text[], ?::bigint[], ?::text[], ?::text[], texts, %s(texts))
+                                AS entry (log_offset, stream, ms, writer, hex, message, data))
+                        SELECT count(*) FROM moved""".formatted(parser)),
+                row -> row.getInt(1) > 0,
+                until,
+                from.streams(),
+                from.next().logId(),
+                from.next().offset(),
+                entries.stream().map(entry -> storable(entry.message())).toArray(String[]::new),
+                entries.stream().mapToLong(Entry::offset).toArray(),
+                entries.stream().map(Entry::stream).toArray(String[]::new),
+                entries.stream().mapToLong(Entry::timestamp).toArray(),
+                entries.stream().map(entry -> storable(entry.by())).toArray(String[]::new),
+                entries.stream().map(entry -> hexIfUnstorable(entry.message())).toArray(String[]::new));
+    }
+
+    /** No text of PostgreSQL can have U+0000. */
+    private static String storable(String text) {
+        return text.replace('\0', '\uFFFD');
+    }
+
+    private static String hexIfUnstorable(String text) {
+        return text.indexOf('\0') < 0 ? "" : HexFormat.of().formatHex(text.getBytes(UTF_8));
+    }
+
+    /** @return false if the state was not {@code from} */
+    boolean erase(State from, long until, Erasure erasure) throws SQLException {
+        String lowest = erasure.prefix().orElse(erasure.streams());
+        return database.one(
+                schema.sql("WITH moved AS (" + MOVE + """
+                        ), gone AS (
+                            DELETE FROM ${table}
+                            WHERE stream BETWEEN ? AND ? AND log_offset >= ? AND log_offset < ? AND EXISTS (SELECT FROM moved))
+                        SELECT count(*) FROM moved"""),
+                row -> row.getInt(1) > 0,
+                until,
+                from.streams(),
+                from.next().logId(),
+                from.next().offset(),
+                lowest,
+                erasure.prefix().isPresent() || erasure.isOfOneEntry() ? lowest + HIGHEST : lowest,
+                erasure.isOfOneEntry() ? erasure.before() - 1 : 0,
+                erasure.before());
+    }
+}

@@ -1,0 +1,148 @@
+package io.replicatedlog.postgres.mirror;
+
+import io.replicatedlog.client.AppendOptions;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogException;
+import io.replicatedlog.client.LogStream;
+import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.postgres.Work;
+import io.replicatedlog.postgres.mirror.MirrorTable.State;
+import jakarta.json.Json;
+import jakarta.json.JsonBuilderFactory;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonObjectBuilder;
+import jakarta.json.JsonValue;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Shows a mirror among the consumers, with a position in the format of {@code docs/positions.md}. The mirror never continues from that
+ * position, so a failed report stops nothing. Not thread-safe.
+ */
+final class Report {
+
+    static final String POSITIONS = "consumer:";
+
+    private static final String OWNER = "mirror";
+    private static final int MAX_CAUSE_CHARACTERS = 300;
+    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A position that only passes other streams is reported this rarely. It keeps the consumer ahead of trims. */
+    private static final long QUIET_ENTRIES = 10_000;
+
+    private static final JsonBuilderFactory JSON = Json.createBuilderFactory(Map.of());
+
+    private final LogClient log;
+    private final String name;
+    private final LogStream positions;
+    private final Consumer<String> notes;
+
+    private boolean isDue = true;
+    private long sentNanos = System.nanoTime() - PERIOD_NANOS;
+    private long sentOffset;
+    private long failingOffset = -1;
+    private long attempts;
+
+    /** The last cause for which a report has failed. */
+    private String named = "";
+
+    Report(LogClient log, String name, Consumer<String> notes) {
+        this.log = log;
+        this.name = name;
+        this.positions = log.stream(POSITIONS + name);
+        this.notes = notes;
+    }
+
+    /** @param isLast true to report without delay */
+    void working(State state, boolean hasChanged, boolean isLast) {
+        isDue |= hasChanged || state.next().offset() - sentOffset >= QUIET_ENTRIES;
+        if (isDue && (isLast || hasPaused())) {
+            isDue = !send(state, position(state));
+        }
+    }
+
+    /** The error may quote the message, so it goes into the primary's memory, and not into the position. */
+    void failing(State state, long offset, String error) {
+        attempts = offset == failingOffset ? attempts + 1 : 1;
+        failingOffset = offset;
+        isDue = true;
+        if (hasPaused()) {
+            log.consumerRoutes()
+                    .post(
+                            '/' + name + "/errors",
+                            JSON.createObjectBuilder()
+                                    .add(Long.toString(offset), error)
+                                    .build());
+            send(
+                    state,
+                    position(state)
+                            .add(
+                                    "failing",
+                                    JSON.createArrayBuilder()
+                                            .add(JSON.createObjectBuilder()
+                                                    .add("offset", offset)
+                                                    .add("attempts", attempts))));
+        }
+    }
+
+    void waiting(State state, String cause) {
+        isDue = true;
+        if (hasPaused()) {
+            send(
+                    state,
+                    position(state).add("waiting", cause.substring(0, Math.min(cause.length(), MAX_CAUSE_CHARACTERS))));
+        }
+    }
+
+    private boolean hasPaused() {
+        return System.nanoTime() - sentNanos >= PERIOD_NANOS;
+    }
+
+    private static JsonObjectBuilder position(State state) {
+        return JSON.createObjectBuilder()
+                .add("streams", state.streams())
+                .add("next", state.next().offset())
+                .add("generation", 0)
+                .add("owner", OWNER)
+                .add("aware", OWNER)
+                .add("leaseMs", 15_000)
+                .add("erasures", true)
+                .add("mirror", true);
+    }
+
+    /** @return false if another attempt is worth it soon */
+    private boolean send(State state, JsonObjectBuilder position) {
+        sentNanos = System.nanoTime();
+        sentOffset = state.next().offset();
+        try {
+            FeedPage last = Work.answer(positions.readLast());
+            if (!last.entries().stream().allMatch(Report::isReplaceable)) {
+                complain("another consumer has that name; choose one with --consumer");
+            } else if (last.next().logId().equals(state.next().logId())) {
+                Work.answer(
+                        positions.append(position.build().toString(), new AppendOptions().expectedEnd(last.next())));
+            }
+            return true;
+        } catch (LogException e) {
+            if (!(e instanceof RefusedException refused && "end-moved".equals(refused.type()))) {
+                complain(e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    private static boolean isReplaceable(FeedEvent.Entry entry) {
+        return entry.data().orElse(null) instanceof JsonObject json
+                && (JsonValue.TRUE.equals(json.get("mirror")) || JsonValue.TRUE.equals(json.get("deleted")));
+    }
+
+    private void complain(String cause) {
+        if (!cause.equals(named)) {
+            named = cause;
+            notes.accept("The mirror cannot show itself as the consumer " + name + ": " + cause);
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package io.replicatedlog.postgres.outbox;
+
+import io.replicatedlog.client.FeedEvent;
+import jakarta.json.JsonArray;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonString;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The last entry of an append of the relay, in the stream {@code outbox:NAME}. It lists the rows whose messages stand directly
+ * before it, and the rows that ask for an erasure:
+ *
+ * <pre>{"outbox":"…","log":"…","rows":["17:5f0c2a9be431","18:77d1e0c4a6b2:erase"]}</pre>
+ *
+ * @param outboxId tells the receipts of another database that uses the same name
+ * @param logId of the log that the receipt was appended to; a restored log inherits it
+ */
+record Receipt(String outboxId, String logId, List<Key> rows) {
+
+    private static final Pattern ROW = Pattern.compile("([0-9]{1,18}):([0-9a-f]{1,32})(:erase)?");
+
+    /** Names a row. */
+    record Key(long id, String tag, boolean erases) {}
+
+    /** @param offset of the row's message; for an erasure, the offset below which it erases */
+    record Sent(Key row, long offset) {}
+
+    /** Empty for any other message. */
+    static Optional<Receipt> of(FeedEvent.Entry entry) {
+        if (!(entry.data().orElse(null) instanceof JsonObject json && json.get("rows") instanceof JsonArray listed)) {
+            return Optional.empty();
+        }
+        List<Key> rows = new ArrayList<>();
+        for (var value : listed) {
+            Matcher row = ROW.matcher(value instanceof JsonString text ? text.getString() : "");
+            if (!row.matches()) {
+                return Optional.empty();
+            }
+            rows.add(new Key(Long.parseLong(row.group(1)), row.group(2), row.group(3) != null));
+        }
+        return Optional.of(new Receipt(json.getString("outbox", ""), json.getString("log", ""), rows));
+    }
+
+    /** @throws IllegalArgumentException if a row has a tag or an id that no reader of the receipt would accept */
+    String message() {
+        return rows.stream()
+                .map(Receipt::text)
+                .collect(Collectors.joining(
+                        ",", "{\"outbox\":\"" + outboxId + "\",\"log\":\"" + logId + "\",\"rows\":[", "]}"));
+    }
+
+    private static String text(Key row) {
+        String text = row.id() + ":" + row.tag() + (row.erases() ? ":erase" : "");
+        if (!ROW.matcher(text).matches()) {
+            throw new IllegalArgumentException("its columns id and tag must keep their defaults");
+        }
+        return '"' + text + '"';
+    }
+
+    long messages() {
+        return rows.stream().filter(row -> !row.erases()).count();
+    }
+
+    /** @param offset of this receipt */
+    List<Sent> sent(long offset) {
+        long next = offset - messages();
+        List<Sent> sent = new ArrayList<>();
+        for (Key row : rows) {
+            sent.add(new Sent(row, next));
+            next += row.erases() ? 0 : 1;
+        }
+        return sent;
+    }
+}

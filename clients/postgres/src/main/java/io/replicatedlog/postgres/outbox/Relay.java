@@ -1,0 +1,356 @@
+package io.replicatedlog.postgres.outbox;
+
+import static io.replicatedlog.postgres.Work.answer;
+
+import io.replicatedlog.client.AppendOptions;
+import io.replicatedlog.client.AtomicAppend;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Feed;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.LogReplacedException;
+import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.client.WriteConcern;
+import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.OperatorNeededException;
+import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.postgres.Work;
+import io.replicatedlog.postgres.outbox.OutboxTable.Batch;
+import io.replicatedlog.postgres.outbox.OutboxTable.Row;
+import io.replicatedlog.postgres.outbox.OutboxTable.State;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Appends each committed row of an outbox once. One snapshot of the database gives the unsent rows, and an offset below which all
+ * receipts are marked. The rows go into the log together with their {@link Receipt}, on the condition that no receipt stands at or
+ * behind that offset. So a relay that is stale, or whose database was restored, gets a conflict, and reads the receipts first.
+ *
+ * <p>Any number of relays may run. Not thread-safe.
+ */
+public final class Relay implements Work {
+
+    /** The start of the name of the stream of receipts. */
+    public static final String RECEIPTS = "outbox:";
+
+    static final int PAGE_RECEIPTS = 50;
+
+    private static final int MAX_BATCH_ROWS = 1_000;
+    private static final int MAX_ERASURES = 20;
+
+    /** A notification would make all commits of the database take one lock, so the relay asks. */
+    private static final long POLL_MS = 20;
+
+    /** The period of the work that no new row causes. */
+    private static final long UPKEEP_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** The refusals that one row can cause. */
+    private static final Set<Integer> OF_ROW = Set.of(400, 403, 409, 413);
+
+    private final LogClient log;
+    private final Database database;
+    private final Schema schema;
+    private final Settings settings;
+    private final Consumer<String> notes;
+    private final OutboxTable table;
+    private final String stream;
+    private final Feed receipts;
+
+    /** Halved by a refusal, to find its row. */
+    private int batchRows = MAX_BATCH_ROWS;
+
+    private boolean mustReadReceipts = true;
+    private boolean mayHaveErasures = true;
+    private boolean hasNamedStranger;
+    private long upkeepNanos = System.nanoTime();
+
+    /**
+     * @param keep how long a sent row stays
+     * @param resend the offset of the state for which an operator has decided to send the rows in doubt
+     */
+    public record Settings(String name, Duration keep, OptionalLong resend) {}
+
+    public Relay(LogClient log, Database database, Schema schema, Settings settings, Consumer<String> notes) {
+        this.log = log;
+        this.database = database;
+        this.schema = schema;
+        this.settings = settings;
+        this.notes = notes;
+        this.table = new OutboxTable(database, schema);
+        this.stream = RECEIPTS + settings.name();
+        this.receipts = log.feed(stream).withErased();
+    }
+
+    @Override
+    public void start() throws SQLException {
+        table.require();
+        requireName(table.state());
+        answer(receipts.readEnd(Level.LINEARIZABLE));
+        table.forgetRefusals();
+    }
+
+    private void requireName(State state) {
+        if (!state.name().isEmpty() && !state.name().equals(settings.name())) {
+            throw new OperatorNeededException("The table " + schema.table() + " is the outbox " + state.name()
+                    + ", not " + settings.name() + ". Its receipts have that name, so use it");
+        }
+    }
+
+    @Override
+    public boolean step() throws SQLException {
+        try {
+            if (mustReadReceipts) {
+                mustReadReceipts = !readReceipts(table.state());
+            } else if (System.nanoTime() - upkeepNanos >= 0) {
+                upkeep();
+            } else if (mayHaveErasures) {
+                Batch erasures = table.erasures(false, MAX_ERASURES);
+                erase(erasures);
+                mayHaveErasures = erasures.rows().size() == MAX_ERASURES;
+            } else {
+                return sendUnsent();
+            }
+        } catch (LogReplacedException e) {
+            State state = table.state();
+            new RestoredLog(database, schema, receipts, state).adopt(isAccepted(state), notes);
+            mustReadReceipts = true;
+            mayHaveErasures = true;
+        }
+        return true;
+    }
+
+    @Override
+    public long idleMs() {
+        return POLL_MS;
+    }
+
+    @Override
+    public void failed(Exception failure, String cause) {
+        mustReadReceipts = true;
+    }
+
+    private boolean isAccepted(State state) {
+        return settings.resend().equals(OptionalLong.of(state.next().offset()));
+    }
+
+    /** The read of the receipts also notices a restore, and keeps the state ahead of trims. */
+    private void upkeep() throws SQLException {
+        boolean isSent = send(table.refused());
+        if (erase(table.erasures(true, 1)) || isSent) {
+            table.forgetRefusals(); // they may have had the same cause
+        }
+        State state = table.state();
+        boolean isCurrent = readReceipts(state);
+        boolean hasMore =
+                isCurrent && table.deleteOld(settings.keep(), state.next().logId());
+        upkeepNanos = System.nanoTime() + (hasMore ? UPKEEP_NANOS / 10 : UPKEEP_NANOS);
+        mustReadReceipts = !isCurrent;
+        mayHaveErasures = true;
+    }
+
+    // --- receipts
+
+    /** @return true if no receipt is left to read */
+    private boolean readReceipts(State state) throws SQLException {
+        requireName(state);
+        if (state.name().isEmpty()) {
+            FeedPage first = answer(receipts.read(Bookmark.START, 1, Level.LINEARIZABLE));
+            table.bind(settings.name(), new Bookmark(first.next().logId(), first.trimmed() ? 0 : first.start()));
+            return false;
+        }
+        FeedPage page;
+        try {
+            page = answer(receipts.read(state.next(), PAGE_RECEIPTS, Level.LINEARIZABLE));
+        } catch (RefusedException e) {
+            passGap(state, e.start().orElseThrow(() -> e), "A trim may have taken");
+            return false;
+        }
+        // From offset 0, the log reports no trim of a stream that has lost all its entries.
+        if (state.next().offset() == 0 && page.start() > 0) {
+            passGap(state, page.start(), "A trim may have taken");
+            return false;
+        }
+        List<FeedEvent.Entry> readable =
+                page.entries().stream().takeWhile(entry -> !entry.erased()).toList();
+        if (readable.size() == page.entries().size()) {
+            mark(state, page.next().offset(), rowsOf(readable, state));
+            return !page.hasMore();
+        }
+        if (readable.isEmpty()) {
+            FeedEvent.Entry last = page.entries().stream()
+                    .takeWhile(FeedEvent.Entry::erased)
+                    .reduce((a, b) -> b)
+                    .orElseThrow();
+            passGap(state, last.offset() + 1, "An erasure has taken");
+        } else {
+            mark(state, readable.get(readable.size() - 1).offset() + 1, rowsOf(readable, state));
+        }
+        return false;
+    }
+
+    private List<Receipt.Sent> rowsOf(List<FeedEvent.Entry> entries, State state) {
+        List<Receipt.Sent> rows = new ArrayList<>();
+        for (FeedEvent.Entry entry : entries) {
+            Optional<Receipt> own =
+                    Receipt.of(entry).filter(receipt -> receipt.outboxId().equals(state.outboxId()));
+            own.ifPresent(receipt -> rows.addAll(receipt.sent(entry.offset())));
+            if (own.isEmpty() && !hasNamedStranger) {
+                hasNamedStranger = true;
+                notes.accept("Ignoring offset " + entry.offset() + " of " + stream
+                        + ", which is no receipt of this table. Give each outbox a name of its own");
+            }
+        }
+        return rows;
+    }
+
+    /** Only an unsent row can be in a receipt that the database has not seen. */
+    private void passGap(State state, long end, String cause) throws SQLException {
+        Optional<LongSummaryStatistics> unsent = table.unsentIds(state.next());
+        if (unsent.isEmpty()) {
+            return; // another relay has moved the state
+        }
+        String gap = cause + " receipts of " + stream + " between the offsets "
+                + state.next().offset() + " and " + end;
+        LongSummaryStatistics ids = unsent.get();
+        if (ids.getCount() > 0 && !isAccepted(state)) {
+            throw new OperatorNeededException(gap + ". So the " + ids.getCount() + " unsent rows of " + schema.table()
+                    + ", with ids from " + ids.getMin() + " to " + ids.getMax()
+                    + ", are in doubt: the log may have had them. Set sent_at for those that must not be sent, and add --resend "
+                    + state.next().offset());
+        }
+        notes.accept(gap
+                + (ids.getCount() == 0 ? ". No row is unsent, so none is in doubt" : ". Sending the rows in doubt"));
+        mark(state, end, List.of());
+    }
+
+    private void mark(State state, long until, List<Receipt.Sent> rows) throws SQLException {
+        if (until <= state.next().offset()) {
+            return;
+        }
+        LongSummaryStatistics lost = table.mark(state.next(), until, rows);
+        mayHaveErasures |= rows.stream().anyMatch(sent -> sent.row().erases());
+        if (lost.getCount() > 0) {
+            notes.accept(
+                    "The log has " + lost.getCount() + " rows that the database lacks, at offsets from " + lost.getMin()
+                            + " to " + lost.getMax()
+                            + ". The database was restored or has failed over, so their transactions are in doubt; see "
+                            + schema.table() + "_lost");
+        }
+    }
+
+    // --- rows
+
+    /** @return false if no row was unsent */
+    private boolean sendUnsent() throws SQLException {
+        Batch batch = table.unsent(batchRows);
+        State state = batch.state();
+        if (!state.name().equals(settings.name())) {
+            mustReadReceipts = true;
+            return true;
+        }
+        if (state.next().offset() == 0) { // an empty receipt, so that no row depends on offset 0
+            append(new Batch(state, List.of()));
+            return true;
+        }
+        send(batch);
+        return !batch.rows().isEmpty();
+    }
+
+    /** @return true if the log has stored rows */
+    private boolean send(Batch batch) throws SQLException {
+        if (batch.rows().isEmpty()) {
+            return false;
+        }
+        try {
+            boolean isStored = append(batch);
+            batchRows = Math.min(MAX_BATCH_ROWS, 2 * batchRows);
+            return isStored;
+        } catch (RefusedException e) {
+            requireOfRow(e);
+            narrow(batch.rows(), e.getMessage());
+        } catch (IllegalArgumentException e) {
+            narrow(batch.rows(), e.getMessage());
+        }
+        return false;
+    }
+
+    private void requireOfRow(RefusedException refusal) {
+        if (refusal instanceof LogReplacedException
+                || !OF_ROW.contains(refusal.status())
+                || refusal.getMessage().contains(stream)) {
+            throw refusal;
+        }
+    }
+
+    private void narrow(List<Row> rows, String cause) throws SQLException {
+        if (rows.size() == 1) {
+            refuse(rows.get(0), cause);
+        } else {
+            batchRows = rows.size() / 2;
+        }
+    }
+
+    private void refuse(Row row, String cause) throws SQLException {
+        if (table.refuse(row, cause)) {
+            notes.accept("The log refuses row " + row.key().id()
+                    + (row.key().erases() ? ", the erasure of " : ", which holds back the stream ") + row.stream()
+                    + ": " + cause);
+        }
+    }
+
+    /** @return false if another receipt came first */
+    private boolean append(Batch batch) throws SQLException {
+        State state = batch.state();
+        Receipt receipt = new Receipt(
+                state.outboxId(),
+                state.next().logId(),
+                batch.rows().stream().map(Row::key).toList());
+        AtomicAppend append = new AtomicAppend().inOrder().expect(stream, state.next());
+        for (Row row : batch.rows()) {
+            append = row.key().erases() ? append : append.add(row.stream(), row.message());
+        }
+        long offset;
+        try {
+            offset = receipt.messages()
+                    + answer(log.appendAll(
+                                    append.add(stream, receipt.message()),
+                                    new AppendOptions().w(WriteConcern.MAJORITY)))
+                            .offset();
+        } catch (RefusedException e) {
+            if (!"end-moved".equals(e.type()) && !"key-forgotten".equals(e.type())) {
+                throw e;
+            }
+            mustReadReceipts = true;
+            return false;
+        }
+        mark(state, offset + 1, receipt.sent(offset));
+        return true;
+    }
+
+    /** Each erasure has an upper offset, so it may come late, or twice. @return true if the log has stored one */
+    private boolean erase(Batch erasures) throws SQLException {
+        String logId = erasures.state().next().logId();
+        boolean isStored = false;
+        for (Row row : erasures.rows()) {
+            try {
+                answer(log.eraseBefore(row.stream(), new Bookmark(logId, row.offset()), row.message()));
+                table.erased(row, logId);
+                isStored = true;
+            } catch (RefusedException e) {
+                requireOfRow(e);
+                refuse(row, e.getMessage());
+            }
+        }
+        return isStored;
+    }
+}

@@ -1,0 +1,134 @@
+package io.replicatedlog.system.benchmark;
+
+import static io.replicatedlog.system.postgres.Commands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.Postgres.Db;
+import io.replicatedlog.system.fixture.Program;
+import io.replicatedlog.system.fixture.SecuredCluster;
+import io.replicatedlog.system.postgres.Commands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The outbox and the mirror, each in a heap of 128 MB, with three nodes, TLS and tokens, and one server of PostgreSQL. */
+class PostgresBenchmark {
+
+    private static final int ENTRIES = Integer.getInteger("bench.entries", 1_000_000);
+    private static final int AT_ONCE = 5_000;
+    private static final int COMMITS = 200;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void shouldKeepUp() throws Exception {
+        try (Postgres postgres = new Postgres();
+                SecuredCluster cluster =
+                        new SecuredCluster("postgres", Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000"))) {
+            cluster.start();
+            try (Commands commands =
+                    new Commands(cluster, cluster.awaitPrimary().url())) {
+                Db reports = postgres.newDatabase();
+                Db shop = postgres.newDatabase();
+                commands.outbox(shop.url(), "--create --once").output();
+                load(postgres, reports, cluster.awaitPrimary().admin(), commands);
+                commands.start(commands.outbox(shop.url(), ""));
+                pgbench(postgres, shop);
+                commands.start(commands.mirror(reports.url(), ""));
+                latency(shop, reports);
+            }
+        }
+    }
+
+    private void load(Postgres postgres, Db reports, LogClient log, Commands commands) {
+        commands.mirror(reports.url(), "--create --once").output();
+        for (int first = 0; first < ENTRIES; first += AT_ONCE) {
+            String entries = IntStream.range(first, first + AT_ONCE)
+                    .mapToObj(i -> "{'stream':'order-%d','data':{'id':'e%d','type':'paid','cents':%d}}"
+                            .formatted(i / 5, i, i % 9_999))
+                    .collect(Collectors.joining(",", "{'entries':[", "]}"));
+            assertThat(log.post("/api/v1/append", entries.replace('\'', '"')).status())
+                    .isEqualTo(200);
+        }
+        double mirrored = rate(commands.mirror(reports.url(), "--once"));
+        assertThat(reports.one("SELECT count(data) FROM orders")).isEqualTo("" + ENTRIES);
+
+        Path rows = folder.resolve("rows");
+        postgres.client("psql", reports.url(), "-c", "\\copy orders TO " + rows, "-c", "TRUNCATE orders")
+                .output();
+        double copied = rate(postgres.client("psql", reports.url(), "-c", "\\copy orders FROM " + rows));
+        System.out.printf("mirror %.0f rows/s, COPY %.0f rows/s: %.0f %%%n", mirrored, copied, 100 * mirrored / copied);
+    }
+
+    private static double rate(Program program) {
+        long startNanos = System.nanoTime();
+        program.output();
+        return ENTRIES * 1e9 / (System.nanoTime() - startNanos);
+    }
+
+    private void pgbench(Postgres postgres, Db shop) throws IOException, InterruptedException {
+        shop.sql("CREATE TABLE plain (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, stream text, message text)");
+        for (String table : new String[] {"outbox", "plain"}) {
+            Path script = Files.writeString(
+                    folder.resolve(table),
+                    "\\set n random(1, 10000)\nINSERT INTO " + table
+                            + " (stream, message) VALUES ('order-' || :n, jsonb_build_object('type', 'paid', 'cents', :n));\n");
+            try (Program pgbench = postgres.client(
+                            "pgbench",
+                            "-n",
+                            "-c16",
+                            "-T",
+                            "outbox".equals(table) ? "40" : "10",
+                            "-f",
+                            script.toString(),
+                            shop.url())
+                    .start()) {
+                long mostUnsent = 0;
+                String oldest = "0";
+                while (pgbench.isAlive()) {
+                    Thread.sleep(1_000);
+                    oldest = shop.one("SELECT oldest_unsent_seconds FROM outbox_status");
+                    mostUnsent = Math.max(mostUnsent, Long.parseLong(shop.one("SELECT unsent FROM outbox_status")));
+                }
+                System.out.printf(
+                        "pgbench into %s: %s; at most %d rows unsent, the oldest %s s at the end%n",
+                        table,
+                        pgbench.printed().replaceAll("(?s).*tps = ([0-9]+).*", "$1 commits/s"),
+                        mostUnsent,
+                        oldest);
+            }
+            soon().until(() -> "0".equals(shop.one("SELECT unsent FROM outbox_status")));
+        }
+    }
+
+    private static void latency(Db shop, Db reports) throws SQLException, InterruptedException {
+        double[] ms = new double[COMMITS];
+        try (Connection writer = shop.connect();
+                Connection reader = reports.connect()) {
+            for (int i = -COMMITS / 2; i < COMMITS; i++) {
+                Thread.sleep(50 + Math.floorMod(7 * i, 23));
+                Postgres.run(
+                        writer, "INSERT INTO outbox (stream, message) VALUES ('order-1', '{\"id\":\"q" + i + "\"}')");
+                long startNanos = System.nanoTime();
+                assertThat(Postgres.run(reader, "SELECT orders_wait(id => 'q" + i + "', timeout => '60 s')"))
+                        .containsExactly("t");
+                ms[Math.max(0, i)] = (System.nanoTime() - startNanos) / 1e6;
+            }
+        }
+        Arrays.sort(ms);
+        System.out.printf(
+                "from a commit to the other table: median %.0f ms, 95th percentile %.0f ms%n",
+                ms[COMMITS / 2], ms[COMMITS * 95 / 100]);
+    }
+}

@@ -1,0 +1,63 @@
+package io.replicatedlog.streams;
+
+import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.reading.ShownRecords;
+import java.util.Optional;
+
+/**
+ * The erasures that select entries of some streams. Each is narrowed to these streams, and loses its reason and its writer. So a
+ * reader learns nothing about other streams.
+ *
+ * @param streams a name, or a prefix and {@code *}
+ */
+public record SelectedErasures(String streams, ShownRecords shown) {
+
+    /** Empty unless the log has such an erasure at this offset. */
+    public Optional<Entry> at(long offset) {
+        return entryAt(offset)
+                .flatMap(entry -> Erasure.of(entry)
+                        .flatMap(this::narrowed)
+                        .map(erasure -> new Entry(
+                                offset,
+                                entry.epoch(),
+                                entry.timestamp(),
+                                entry.group(),
+                                "",
+                                entry.stream(),
+                                entry.previous(),
+                                erasure.message(""),
+                                Entry.Kind.ERASURE,
+                                "")));
+    }
+
+    /** The log no longer knows the stream of a trimmed entry, so every reader gets its erasure. */
+    private Optional<Erasure> narrowed(Erasure erasure) {
+        if (erasure.isOfOneEntry()) {
+            return Optional.of(erasure)
+                    .filter(one -> entryAt(one.before() - 1)
+                            .map(entry -> StreamName.includes(streams, entry.stream()))
+                            .orElse(true));
+        }
+        if (StreamName.includes(streams, erasure.streams())) {
+            return Optional.of(erasure);
+        }
+        return StreamName.includes(erasure.streams(), streams)
+                ? Optional.of(new Erasure(streams, erasure.before()))
+                : Optional.empty();
+    }
+
+    /** Empty for a trimmed entry. */
+    private Optional<Entry> entryAt(long offset) {
+        try {
+            Records one = shown.one(offset, ReadLevel.COMMITTED);
+            return one.isEmpty() ? Optional.empty() : Optional.of(one.entryAt(offset));
+        } catch (TrimmedException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.replicatedlog.system.postgres;
+
+import static io.replicatedlog.system.postgres.Commands.post;
+import static io.replicatedlog.system.postgres.Commands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.Postgres.Db;
+import io.replicatedlog.system.fixture.SecuredCluster;
+import io.replicatedlog.system.fixture.SharedSecuredCluster;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Gives each test an empty database, and an empty log with TLS and tokens. The commands know only a secondary. */
+@Timeout(240)
+@ExtendWith(SharedSecuredCluster.class)
+abstract class BesideDatabase {
+
+    static Postgres postgres;
+
+    SecuredCluster cluster;
+    LogClient log;
+    Commands commands;
+    Db db;
+
+    @BeforeAll
+    static void startDatabase() throws IOException {
+        postgres = new Postgres();
+    }
+
+    @AfterAll
+    static void stopDatabase() {
+        if (postgres != null) {
+            postgres.close();
+        }
+    }
+
+    @BeforeEach
+    void empty(SecuredCluster shared) {
+        cluster = shared;
+        commands = new Commands(cluster, Commands.secondaryOf(cluster));
+        log = cluster.awaitPrimary().admin();
+        assertThat(log.post("/api/test/clean", "").status()).isEqualTo(200);
+        db = postgres.newDatabase();
+    }
+
+    @AfterEach
+    void stopCommands() {
+        commands.close();
+    }
+
+    void trimAll() {
+        post(log, "trim", "{'before':" + log.append("last", 3).offset() + "}");
+        soon().until(() -> cluster.members.stream()
+                .allMatch(member -> member.admin().cluster().getInt("start")
+                        == log.cluster().getInt("start")));
+    }
+}

@@ -1,0 +1,220 @@
+package io.replicatedlog.system.postgres;
+
+import static io.replicatedlog.system.postgres.Commands.insert;
+import static io.replicatedlog.system.postgres.Commands.orders;
+import static io.replicatedlog.system.postgres.Commands.post;
+import static io.replicatedlog.system.postgres.Commands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.replicatedlog.system.fixture.Postgres;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class OutboxIT extends BesideDatabase {
+
+    private String relay(String options) {
+        return commands.outbox(db.url(), "--create --once " + options).output();
+    }
+
+    private void awaitOrders(String... expected) {
+        soon().untilAsserted(() -> assertThat(orders(log)).containsExactly(expected));
+    }
+
+    @Test
+    void shouldKeepTheOrderOfCommitsAndNotThatOfInserts() throws SQLException {
+        relay("");
+        try (Connection slow = db.connect();
+                Connection open = db.connect()) {
+            slow.setAutoCommit(false);
+            open.setAutoCommit(false);
+            Postgres.run(open, insert("order-3 late"));
+            Postgres.run(slow, insert("order-1 second", "order-2 third", "order-1 fourth"));
+            db.sql(insert("order-1 first"));
+            slow.commit();
+            db.sql("BEGIN;" + insert("order-1 never") + "ROLLBACK");
+
+            commands.start(commands.outbox(db.url(), ""));
+            awaitOrders("order-1 first", "order-1 second", "order-2 third", "order-1 fourth");
+            open.commit();
+        }
+        awaitOrders("order-1 first", "order-1 second", "order-2 third", "order-1 fourth", "order-3 late");
+        soon().until(() ->
+                db.sql("SELECT message FROM outbox WHERE sent_at IS NULL").isEmpty());
+        assertThat(log.get("/api/v1/entries/" + db.one("SELECT log_offset FROM outbox WHERE message = 'third'"))
+                        .body())
+                .contains("third");
+    }
+
+    @Test
+    void shouldRefuseABadRowAtItsInsertAndNeedOnlyThatRight() {
+        postgres.client(
+                        "psql",
+                        db.url(),
+                        "-1",
+                        "-v",
+                        "ON_ERROR_STOP=1",
+                        "-c",
+                        commands.of("outbox --print-schema").output().replaceFirst("Picked up.*", ""))
+                .output();
+        for (String stream : List.of("", "a b", "..", "ä", "x".repeat(201), "outbox:shop")) {
+            assertThatThrownBy(() -> db.sql("INSERT INTO outbox (stream, message) VALUES ('" + stream + "', 'm')"))
+                    .hasMessageContaining("check constraint");
+        }
+        assertThatThrownBy(() -> db.sql("INSERT INTO outbox (stream, message) VALUES ('order-1', repeat('ä', 524289))"))
+                .hasMessageContaining("1_mib");
+
+        postgres.administer("CREATE ROLE service; GRANT service TO app");
+        db.sql("GRANT INSERT (stream, message) ON outbox TO service; SET ROLE service;" + insert("order-1 placed"));
+        assertThatThrownBy(() -> db.sql("SET ROLE service; SELECT outbox_erase('order-1')"))
+                .hasMessageContaining("permission denied");
+        db.sql(
+                "INSERT INTO outbox (stream, message) SELECT 'order-2', repeat(chr(1), 1048576) FROM generate_series(1, 3)");
+        assertThat(db.one("SELECT unsent, oldest_unsent_seconds < 60, refused, lost FROM outbox_status"))
+                .isEqualTo("4|t|0|0");
+
+        relay("");
+        assertThat(orders(log)).hasSize(4).startsWith("order-1 placed");
+        assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|0");
+    }
+
+    @Test
+    void shouldHoldBackOnlyTheStreamOfARefusedRow() {
+        relay("");
+        db.sql(insert("order-1 a", "salary-1 b", "order-1 c", "salary-1 d", "order-2 e"));
+
+        assertThat(relay("")).contains("The log refuses row 2, which holds back the stream salary-1", "log-writer");
+        assertThat(orders(log)).containsExactly("order-1 a", "order-1 c", "order-2 e");
+        assertThat(db.one("SELECT unsent, refused FROM outbox_status")).isEqualTo("2|1");
+
+        commands.of("outbox shop --once --database " + db.url(), "log-writer", "log-reader")
+                .output();
+        assertThat(log.messages("salary-1")).containsExactly("b", "d");
+        assertThat(commands.of("outbox shop --once --database " + db.url(), "log-writer")
+                        .output(1))
+                .contains("log-reader:outbox:shop");
+        db.sql(insert("order-1 f"));
+        assertThat(commands.of("outbox shop --once --database " + db.url(), "log-writer:order-*", "log-reader")
+                        .output(1))
+                .contains("log-writer:outbox:shop");
+        assertThat(db.one("SELECT refused FROM outbox_status")).isEqualTo("0");
+    }
+
+    @Test
+    void shouldEraseInOrderWithTheRowsAndNoNewerEntryLater() {
+        relay("");
+        db.sql(insert("order-1 address", "order-12 other") + "SELECT outbox_erase('order-1', 'request 7');"
+                + insert("order-1 again"));
+        Path before = db.dump();
+
+        relay("");
+        assertThat(orders(log)).containsExactly("order-12 other", "order-1 again");
+        assertThat(db.sql("SELECT message FROM outbox ORDER BY id")).containsExactly("other", "request 7", "again");
+
+        db.restore(before); // so the relay repeats the erasure, as one does that was paused
+        relay("");
+        assertThat(log.messages("log:erasures")).hasSize(2).allMatch(erasure -> erasure.contains("request 7"));
+        assertThat(orders(log)).containsExactly("order-12 other", "order-1 again");
+        assertThat(db.sql("SELECT message FROM outbox")).doesNotContain("address");
+    }
+
+    @Test
+    void shouldNotTakeTheNewRowsOfARestoredDatabaseForItsLostOnes() {
+        relay("");
+        db.sql(insert("order-1 kept"));
+        Path dump = db.dump();
+        db.sql(insert("order-2 lost"));
+        relay("");
+
+        db = postgres.newDatabase();
+        db.restore(dump);
+        db.sql(insert("order-3 with the id of the lost one"));
+
+        assertThat(relay("")).contains("The log has 1 rows that the database lacks", "outbox_lost");
+        assertThat(orders(log)).containsExactly("order-1 kept", "order-2 lost", "order-3 with the id of the lost one");
+        assertThat(log.get("/api/v1/entries/" + db.one("SELECT log_offset FROM outbox_lost"))
+                        .body())
+                .contains("order-2");
+        assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"A trim may have taken", "An erasure has taken"})
+    void shouldNameTheRowsInDoubtIfAnUnreadReceiptIsGone(String cause) {
+        relay("");
+        db.sql(insert("order-1 sent"));
+        Path dump = db.dump();
+        relay("");
+        db.restore(dump);
+        db.sql(insert("order-2 new"));
+        if (cause.contains("trim")) {
+            trimAll();
+        } else {
+            post(log, "erase", "{'streams':'outbox:*'}");
+        }
+
+        String stopped = commands.outbox(db.url(), "--resend 999").output(1);
+        assertThat(stopped).contains(cause, "2 unsent rows", "ids from 1 to 2");
+        db.sql("UPDATE outbox SET sent_at = now() WHERE id = 1");
+        relay(stopped.substring(stopped.indexOf("--resend")));
+        assertThat(orders(log)).containsOnlyOnce("order-2 new").doesNotHaveDuplicates();
+    }
+
+    @Test
+    void shouldPassATrimWithoutUnsentRowsAndDeleteOldRows() {
+        relay("");
+        db.sql(insert("order-1 old", "order-1 young"));
+        relay("");
+        db.sql("UPDATE outbox SET sent_at = now() - interval '8 days' WHERE message = 'old'");
+        trimAll();
+
+        relay("");
+        assertThat(db.sql("SELECT message FROM outbox")).containsExactly("young");
+        db.sql("UPDATE outbox SET sent_at = now() - interval '2 hours';" + insert("order-1 new"));
+        relay("--keep 1h");
+        assertThat(db.sql("SELECT message FROM outbox")).containsExactly("new");
+        assertThat(orders(log)).containsExactly("order-1 new");
+    }
+
+    @Test
+    void shouldNameTheRemedyAndNoPassword(@TempDir Path folder) throws IOException {
+        assertThat(commands.outbox(db.url(), "").output(1)).contains("no table outbox", "--create");
+        db.sql("CREATE TABLE outbox (id int, stream text)");
+        assertThat(commands.outbox(db.url(), "").output(1)).contains("no complete outbox", "--print-schema");
+        assertThat(commands.outbox(db.url(), "--create").output(1)).contains("Choose another name");
+        assertThat(commands.outbox(db.url().replace("app@", "app:wrong-secret@"), "")
+                        .output(1))
+                .contains("password authentication failed")
+                .doesNotContain("secret");
+
+        assertThat(commands.of("outbox shop postgresql://app:secret@localhost/shop")
+                        .output(2))
+                .contains("Unmatched")
+                .doesNotContain("secret");
+
+        db.sql("CREATE SCHEMA \"order\"");
+        Path passwords = Files.writeString(folder.resolve("pgpass"), "127.0.0.1:*:*:app:" + Postgres.PASSWORD + "\n");
+        Path certificate = postgres.enableTls();
+        String secured = db.url() + "?sslmode=verify-full&sslrootcert=";
+        commands.outbox(secured + certificate, "--create --once --table order.user")
+                .with("PGPASSWORD", "")
+                .with("PGPASSFILE", passwords.toString())
+                .output();
+        assertThat(commands.outbox(secured + cluster.stores.directory().resolve("authority.pem"), "")
+                        .output(1))
+                .contains("SSL error");
+        assertThat(commands.of("outbox other --table order.user --database " + db.url())
+                        .output(1))
+                .contains("is the outbox shop");
+        db.sql("ALTER TABLE \"order\".user DISABLE TRIGGER number_at_commit");
+        assertThat(commands.outbox(db.url(), "--table order.user").output(1)).contains("number_at_commit");
+    }
+}

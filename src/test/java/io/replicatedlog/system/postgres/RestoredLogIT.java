@@ -1,0 +1,75 @@
+package io.replicatedlog.system.postgres;
+
+import static io.replicatedlog.system.postgres.Commands.insert;
+import static io.replicatedlog.system.postgres.Commands.orders;
+import static io.replicatedlog.system.postgres.Commands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.Postgres.Db;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Both commands after a restore of the log, on one node. {@link DatabaseFaultsIT} restores three. */
+@Timeout(240)
+class RestoredLogIT {
+
+    @Test
+    void shouldSendAgainWhatTheLogLacksAndNameEachDoubt(@TempDir Path folder) throws IOException {
+        try (Postgres postgres = new Postgres();
+                LibertyNode node = LibertyCluster.node("restored-log", "node", Map.of())
+                        .launch()
+                        .awaitReady();
+                Commands commands = new Commands(node.url())) {
+            Db db = postgres.newDatabase();
+            soon().until(node::leads);
+            Path empty = folder.resolve("empty");
+            Path backup = folder.resolve("backup");
+            node.client().append("before the outbox", 1);
+            commands.of("backup " + empty).output();
+            commands.outbox(db.url(), "--create --once").output();
+            db.sql(insert("order-1 a", "order-2 address"));
+            commands.outbox(db.url(), "--once").output();
+            commands.of("backup " + backup).output();
+            db.sql(insert("order-1 b") + "SELECT outbox_erase('order-2')");
+            commands.outbox(db.url(), "--once").output();
+            node.client().append("order-9", "direct", 1, 5_000);
+            commands.mirror(db.url(), "--create --once").output();
+
+            restore(node, commands, backup);
+            assertThat(commands.outbox(db.url(), "--once").output()).contains("Sending 2 rows again");
+            assertThat(orders(node.client())).containsExactly("order-1 a", "order-1 b");
+            assertThat(commands.mirror(db.url(), "").output(1)).contains("The log was restored", "--rebuild");
+            commands.mirror(db.url(), "--rebuild --once").output();
+            assertThat(db.sql("SELECT stream || ' ' || message FROM orders ORDER BY log_offset"))
+                    .containsExactly("order-1 a", "order-1 b");
+
+            db.sql("UPDATE outbox SET sent_at = now() - interval '8 days' WHERE message = 'b'");
+            commands.outbox(db.url(), "--once").output();
+            restore(node, commands, backup);
+            assertThat(commands.outbox(db.url(), "").output(1)).contains("--keep has deleted them");
+
+            restore(node, commands, empty);
+            String stopped = commands.outbox(db.url(), "").output(1);
+            assertThat(stopped).contains("no receipt of this outbox");
+            assertThat(orders(node.client())).isEmpty();
+            commands.outbox(db.url(), "--once " + stopped.substring(stopped.indexOf("--resend")))
+                    .output();
+            assertThat(orders(node.client())).containsExactly("order-1 a");
+        }
+    }
+
+    private static void restore(LibertyNode node, Commands commands, Path backup) {
+        node.kill();
+        node.moveDataAway();
+        commands.of("restore " + backup + " " + node.data()).output();
+        node.launch().awaitReady();
+        soon().until(node::leads);
+    }
+}
