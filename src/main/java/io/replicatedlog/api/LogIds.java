@@ -1,5 +1,6 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
@@ -55,7 +56,10 @@ public class LogIds implements ContainerRequestFilter {
     @Inject
     private Instance<IdentityStore> identities;
 
-    private volatile IdentityStore identity;
+    @Inject
+private Instance<NodeConfig> configs;
+
+private volatile IdentityStore identity;
 
     @Context
     private HttpServletResponse response;
@@ -63,7 +67,7 @@ public class LogIds implements ContainerRequestFilter {
     @Override
     public void filter(ContainerRequestContext request) {
         // Set on the servlet's response, to which server-sent events are written.
-        present().ifPresent(id -> response.setHeader(HEADER, id.toString()));
+        present().ifPresentOrElse(id -> response.setHeader(HEADER, id.toString()), this::refuseIfLogIsMissing);
         String header = request.getHeaderString(HEADER);
         parse(header == null ? request.getUriInfo().getQueryParameters().getFirst(PARAMETER) : header)
                 .ifPresent(expected -> {
@@ -72,6 +76,15 @@ public class LogIds implements ContainerRequestFilter {
                     }
                     request.setProperty(CHECK, (Runnable) () -> require(expected));
                 });
+    }
+
+    /** With this setting, a log is known to exist elsewhere. An empty answer would say that its streams are empty. */
+    private void refuseIfLogIsMissing() {
+        if (configs.get().forbidsEmptyLog()) {
+            throw new BadRequestProblem(
+                    ProblemType.NOT_READY,
+                    "This node has no log, and " + NodeConfig.NO_NEW_LOG + " forbids a new one; read at another node");
+        }
     }
 
     /** Such a read is checked after its confirmation: this node may be the one that has the replaced log. */

@@ -313,6 +313,19 @@ class ErasingNodeTest extends LoneNode {
     }
 
     @Test
+    void shouldEraseTheCopyOfAStreamThatIsTrimmed() {
+        start();
+        append("customer-1", "a secret");
+        append("failed:mailer", "{\"stream\":\"customer-1\",\"offset\":0,\"message\":\"a secret\"}");
+        time.advance(1_000);
+        node.primaryLog().trim(1);
+
+        erase("customer-1");
+
+        assertThat(node.streams().named("failed:mailer").page(1, 10, Long.MAX_VALUE).entries()).isEmpty();
+    }
+
+    @Test
     void shouldEraseACopyOfACopyThatIsTrimmed() {
         start();
         append("customer-1", "a secret");

@@ -131,20 +131,34 @@ class OutboxIT extends BesideDatabase {
         relay("");
         db.sql(insert("order-1 kept"));
         Path dump = db.dump();
-        db.sql(insert("order-2 lost"));
+        db.sql(insert("order-2 lost") + "SELECT outbox_erase('order-9')");
         relay("");
 
         db = postgres.newDatabase();
         db.restore(dump);
         db.sql(insert("order-3 with the id of the lost one"));
 
-        assertThat(relay("")).contains("The log has 1 rows that the database lacks", "outbox_lost");
+        assertThat(relay("")).contains("The log has 2 rows that the database lacks", "outbox_lost");
         assertThat(orders(log)).containsExactly("order-1 kept", "order-2 lost", "order-3 with the id of the lost one");
-        assertThat(log.get("/api/v1/entries/" + db.one("SELECT log_offset FROM outbox_lost"))
+        assertThat(log.get("/api/v1/entries/" + db.one("SELECT log_offset FROM outbox_lost WHERE erases IS NULL"))
                         .body())
                 .contains("order-2");
-        assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|1");
-    }
+        assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|2");
+assertThat(db.sql("SELECT erases FROM outbox_lost JOIN outbox_state USING (log_id)")).containsExactlyInAnyOrder("", "order-9");
+}
+
+@Test
+void shouldKeepTheOrderOfRowsThatAreRestoredIntoExistingTables() {
+    relay("");
+    db.sql(insert("order-1 first", "order-1 second"));
+    db.sql("UPDATE outbox SET message = message WHERE id = 1"); // now the dump has that row last
+    Path dump = db.dump();
+    db.sql("TRUNCATE outbox, outbox_state");
+    postgres.client("pg_restore", "--single-transaction", "--data-only", "-d", db.url(), dump.toString()).output();
+
+    relay("");
+    assertThat(orders(log)).containsExactly("order-1 first", "order-1 second");
+}
 
     @ParameterizedTest
     @ValueSource(strings = {"A trim may have taken", "An erasure has taken"})

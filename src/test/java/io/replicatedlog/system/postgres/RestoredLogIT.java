@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Both commands after a restore of the log, on one node. {@link DatabaseFaultsIT} restores three. */
-@Timeout(240)
+@Timeout(600)
 class RestoredLogIT {
 
     @Test

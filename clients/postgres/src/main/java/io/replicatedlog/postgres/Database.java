@@ -100,6 +100,11 @@ public final class Database implements AutoCloseable {
         }
     }
 
+    /** Call it before a transaction takes a lock that other instances need. The server then ends the transaction if this process hangs. */
+    public void limitPauses() throws SQLException {
+        script("SET LOCAL idle_in_transaction_session_timeout = '15s'");
+    }
+
     /** Returns whether a failed statement has taken earlier ones with it. */
     public boolean isInTransaction() throws SQLException {
         return connection != null && !connection.isClosed() && !connection.getAutoCommit();
@@ -124,7 +129,7 @@ public final class Database implements AutoCloseable {
     public static boolean isOutage(SQLException failure) {
         String state = String.valueOf(failure.getSQLState());
         // Class 08 also has a password that is missing, and a certificate that is not trusted.
-        return state.matches("(08|53|57P|58|40).*|25006")
+        return state.matches("(08|53|57P|58|40).*|25006|25P03")
                 && !"08004".equals(state)
                 && !(failure.getCause() instanceof SSLHandshakeException);
     }

@@ -10,6 +10,8 @@ CREATE TABLE ${table} (
     refused_at timestamptz,
     -- The order of the commits.
     place      bigint GENERATED ALWAYS AS IDENTITY,
+    -- Tells a new row from a restored one, which keeps its place.
+    written_in xid8 NOT NULL DEFAULT pg_current_xact_id(),
     -- A restored database uses its ids again. The tag tells the new row from the lost one.
     tag        text NOT NULL DEFAULT right(gen_random_uuid()::text, 12),
     -- The row erases the older entries of its stream, and its message is the reason.
@@ -44,8 +46,10 @@ INSERT INTO ${table_state} DEFAULT VALUES;
 CREATE TABLE ${table_lost} (
     id         bigint NOT NULL,
     tag        text NOT NULL,
+    log_id     text NOT NULL,
     log_offset bigint NOT NULL,
-    erases     boolean NOT NULL,
+    -- The stream, if the row was an erasure.
+    erases     text,
     found_at   timestamptz NOT NULL DEFAULT now(),
     PRIMARY KEY (id, tag)
 );
@@ -58,7 +62,7 @@ BEGIN
 END $$;
 REVOKE ALL ON FUNCTION ${table_number} FROM PUBLIC;
 CREATE CONSTRAINT TRIGGER number_at_commit AFTER INSERT ON ${table} DEFERRABLE INITIALLY DEFERRED
-    FOR EACH ROW EXECUTE FUNCTION ${table_number}();
+    FOR EACH ROW WHEN (NEW.written_in = pg_current_xact_id()) EXECUTE FUNCTION ${table_number}();
 
 -- Erases what a stream has so far, in the log and in this table.
 CREATE FUNCTION ${table_erase}(stream text, reason text DEFAULT '') RETURNS void LANGUAGE sql SECURITY DEFINER AS $$

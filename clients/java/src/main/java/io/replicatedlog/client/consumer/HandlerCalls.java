@@ -99,13 +99,12 @@ final class HandlerCalls {
         if (!hasOverruled) {
             return List.of();
         }
-        hasOverruled = false;
-        List<Attempt> givenUp = new ArrayList<>();
+        hasOverruled = calls.values().stream().anyMatch(call -> call.overruledMs != Alarm.NEVER);
+List<Attempt> givenUp = new ArrayList<>();
         calls.forEach((attempt, call) -> {
             if (call.overruledMs == Alarm.NEVER) {
                 return;
             }
-            hasOverruled = true;
             if (!call.isInterrupted && alarm.isDue(call.overruledMs + options.leaseMs() / 3)) {
                 call.isInterrupted = true;
                 warnings.report(

@@ -95,9 +95,7 @@ final class Copying {
 
     /** A level below linearizable would let a node that is cut off hold the table back. */
     private FeedPage read(Bookmark from, boolean waits) {
-        Optional<Ahead> read = ahead.filter(early -> early.from().equals(from));
-        ahead = Optional.empty();
-        FeedPage page = answer(read.map(Ahead::page)
+        FeedPage page = answer(takeAhead(from)
                 .orElseGet(() -> waits
                         ? feed.poll(from, pageEntries, Level.LINEARIZABLE)
                         : feed.read(from, pageEntries, Level.LINEARIZABLE)));
@@ -114,6 +112,12 @@ final class Copying {
             ahead = Optional.of(new Ahead(page.next(), feed.read(page.next(), pageEntries, Level.LINEARIZABLE)));
         }
         return page;
+    }
+
+    private Optional<CompletionStage<FeedPage>> takeAhead(Bookmark from) {
+        Optional<Ahead> taken = ahead;
+        ahead = Optional.empty();
+        return taken.filter(early -> early.from().equals(from)).map(Ahead::page);
     }
 
     /** As a consumer, a mirror gets the streams of consumers only if it asks for them, and never its own. */

@@ -53,7 +53,8 @@ public final class Rebuild {
             catchUp();
             // A running instance may have applied a later erasure. With the lock it stands still, and the copy passes
             // it.
-            database.query(schema.sql("SELECT FROM ${table_state} FOR UPDATE"), row -> true);
+            database.limitPauses();
+database.query(schema.sql("SELECT FROM ${table_state} FOR UPDATE"), row -> true);
             catchUp();
             takeOver();
             return true;

@@ -21,7 +21,7 @@ final class OutboxTable {
 
     /** The listed rows, for {@link #columns}. */
     static final String LISTED =
-            "unnest(?::bigint[], ?::text[], ?::boolean[], ?::bigint[]) AS r (id, tag, erases, log_offset)";
+            "unnest(?::bigint[], ?::text[], ?::text[], ?::bigint[]) AS r (id, tag, erases, log_offset)";
 
     /** A batch ends with the row that reaches this size. */
     private static final int BATCH_BYTES = 1 << 20;
@@ -130,7 +130,7 @@ final class OutboxTable {
         return row.getString("tag") == null
                 ? Optional.empty()
                 : Optional.of(new Row(
-                        new Key(row.getLong("id"), row.getString("tag"), row.getBoolean("erases")),
+                        new Key(row.getLong("id"), row.getString("tag"), row.getBoolean("erases") ? row.getString("stream") : ""),
                         row.getString("stream"),
                         row.getString("message"),
                         row.getLong("log_offset")));
@@ -147,14 +147,14 @@ final class OutboxTable {
                 .query(
                         schema.sql("""
                         WITH moved AS (
-                            UPDATE ${table_state} SET next_offset = ? WHERE log_id = ? AND next_offset = ? RETURNING true),
-                        listed AS (SELECT r.* FROM moved,\s""" + LISTED + """
+                            UPDATE ${table_state} SET next_offset = ? WHERE log_id = ? AND next_offset = ? RETURNING log_id),
+                        listed AS (SELECT r.*, log_id FROM moved,\s""" + LISTED + """
                         ),
                         marked AS (
                             UPDATE ${table} o SET sent_at = now(), log_offset = r.log_offset, refusal = NULL, refused_at = NULL
                             FROM listed r WHERE o.id = r.id AND o.tag = r.tag RETURNING o.id, o.tag)
-                        INSERT INTO ${table_lost} (id, tag, erases, log_offset)
-                        SELECT * FROM listed WHERE (id, tag) NOT IN (SELECT * FROM marked)
+                        INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id)
+                        SELECT id, tag, nullif(erases, ''), log_offset, log_id FROM listed WHERE (id, tag) NOT IN (SELECT * FROM marked)
                         ON CONFLICT DO NOTHING RETURNING log_offset"""),
                         row -> row.getLong(1),
                         until,
@@ -174,7 +174,7 @@ final class OutboxTable {
         return new Object[] {
             sent.stream().mapToLong(one -> one.row().id()).toArray(),
             sent.stream().map(one -> one.row().tag()).toArray(String[]::new),
-            sent.stream().map(one -> one.row().erases()).toArray(Boolean[]::new),
+            sent.stream().map(one -> one.row().erased()).toArray(String[]::new),
             sent.stream().mapToLong(Sent::offset).toArray()
         };
     }

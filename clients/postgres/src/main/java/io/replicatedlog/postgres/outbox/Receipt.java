@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres.outbox;
 
+import java.util.Objects;
 import io.replicatedlog.client.FeedEvent;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonObject;
@@ -15,17 +16,26 @@ import java.util.stream.Collectors;
  * The last entry of an append of the relay, in the stream {@code outbox:NAME}. It lists the rows whose messages stand directly
  * before it, and the rows that ask for an erasure:
  *
- * <pre>{"outbox":"…","log":"…","rows":["17:5f0c2a9be431","18:77d1e0c4a6b2:erase"]}</pre>
+ * <pre>{"outbox":"…","log":"…","rows":["17:5f0c2a9be431","18:77d1e0c4a6b2:erase:order-17"]}</pre>
  *
  * @param outboxId tells the receipts of another database that uses the same name
  * @param logId of the log that the receipt was appended to; a restored log inherits it
  */
 record Receipt(String outboxId, String logId, List<Key> rows) {
 
-    private static final Pattern ROW = Pattern.compile("([0-9]{1,18}):([0-9a-f]{1,32})(:erase)?");
+    private static final Pattern ROW = Pattern.compile("([0-9]{1,18}):([0-9a-f]{1,32})(?::erase:([\\w.~:-]{1,200}))?");
 
-    /** Names a row. */
-    record Key(long id, String tag, boolean erases) {}
+    /**
+     * Names a row.
+     *
+     * @param erased the stream that the row erases; empty for a message
+     */
+    record Key(long id, String tag, String erased) {
+
+        boolean erases() {
+            return !erased.isEmpty();
+        }
+    }
 
     /** @param offset of the row's message; for an erasure, the offset below which it erases */
     record Sent(Key row, long offset) {}
@@ -41,7 +51,7 @@ record Receipt(String outboxId, String logId, List<Key> rows) {
             if (!row.matches()) {
                 return Optional.empty();
             }
-            rows.add(new Key(Long.parseLong(row.group(1)), row.group(2), row.group(3) != null));
+            rows.add(new Key(Long.parseLong(row.group(1)), row.group(2), Objects.toString(row.group(3), "")));
         }
         return Optional.of(new Receipt(json.getString("outbox", ""), json.getString("log", ""), rows));
     }
@@ -55,7 +65,7 @@ record Receipt(String outboxId, String logId, List<Key> rows) {
     }
 
     private static String text(Key row) {
-        String text = row.id() + ":" + row.tag() + (row.erases() ? ":erase" : "");
+        String text = row.id() + ":" + row.tag() + (row.erases() ? ":erase:" + row.erased() : "");
         if (!ROW.matcher(text).matches()) {
             throw new IllegalArgumentException("its columns id and tag must keep their defaults");
         }

@@ -244,7 +244,7 @@ public final class Relay implements Work {
                     "The log has " + lost.getCount() + " rows that the database lacks, at offsets from " + lost.getMin()
                             + " to " + lost.getMax()
                             + ". The database was restored or has failed over, so their transactions are in doubt; see "
-                            + schema.table() + "_lost");
+                            + schema.table() + "_lost, also for erasures that you must repeat");
         }
     }
 

@@ -64,7 +64,7 @@ final class RestoredLog {
 
     /** @return false if the log has the old id after all */
     private boolean readReceipts() throws SQLException {
-        database.script("CREATE TEMPORARY TABLE receipted (id bigint, tag text, erases boolean, log_offset bigint,"
+        database.script("CREATE TEMPORARY TABLE receipted (id bigint, tag text, erases text, log_offset bigint,"
                 + " is_new boolean) ON COMMIT DROP");
         long lowestId = database.one(schema.sql("SELECT min(id) FROM ${table}"), row -> row.getLong(1));
         Bookmark from = Bookmark.START;
@@ -107,7 +107,8 @@ final class RestoredLog {
     }
 
     private boolean compare(boolean isAccepted) throws SQLException {
-        List<Long> deleted = database.query(
+        database.limitPauses();
+List<Long> deleted = database.query(
                 schema.sql("SELECT deleted_offset FROM ${table_state} WHERE log_id = ? AND next_offset = ? FOR UPDATE"),
                 row -> row.getLong(1),
                 state.next().logId(),
@@ -133,10 +134,10 @@ final class RestoredLog {
         // An erasure follows its receipt, so the backup may end between them.
         update("UPDATE ${table} SET erased_at = NULL WHERE erases AND erased_at IS NOT NULL");
         lost = update("""
-                INSERT INTO ${table_lost} (id, tag, erases, log_offset)
-                SELECT id, tag, erases, log_offset FROM receipted r
+                INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id)
+                SELECT id, tag, nullif(erases, ''), log_offset, ? FROM receipted r
                 WHERE is_new AND NOT EXISTS (SELECT FROM ${table} o WHERE r.id = o.id AND r.tag = o.tag)
-                ON CONFLICT DO NOTHING""");
+                ON CONFLICT DO NOTHING""", page.next().logId());
         update(
                 "UPDATE ${table_state} SET log_id = ?, next_offset = ?, deleted_offset = least(deleted_offset, ?)",
                 page.next().logId(),
