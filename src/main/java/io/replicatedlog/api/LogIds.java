@@ -1,12 +1,12 @@
 package io.replicatedlog.api;
 
-import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
@@ -57,9 +57,9 @@ public class LogIds implements ContainerRequestFilter {
     private Instance<IdentityStore> identities;
 
     @Inject
-private Instance<NodeConfig> configs;
+    private Instance<NodeConfig> configs;
 
-private volatile IdentityStore identity;
+    private volatile IdentityStore identity;
 
     @Context
     private HttpServletResponse response;

@@ -159,7 +159,9 @@ public final class PositionChanges {
         Entry entry = log.entry(offset)
                 .filter(found -> name.reads(position.streams(), found.stream()))
                 .orElseThrow(() -> refusal("has no entry at offset " + offset + ": "
-                        + (offset < log.start() ? "that offset is trimmed, so the log cannot keep a copy. Mend the handler, or give up all trimmed and failed entries with \"consumers dismiss\"" : "it reads " + position.streams())));
+                        + (offset < log.start()
+                                ? "that offset is trimmed, so the log cannot keep a copy. Mend the handler, or give up all trimmed and failed entries with \"consumers dismiss\""
+                                : "it reads " + position.streams())));
         if (entry.kind() == Entry.Kind.ERASED) {
             throw refusal("skips the entry at offset " + offset + " by itself, because that is erased");
         }

@@ -167,7 +167,8 @@ public final class ErasureRequests {
 
     private Checked checked(Erasure erasure, Optional<Instant> until, boolean mayBeTrimmed, UUID logId) {
         String streams = erasure.streams();
-        Checked checked = new Checked(erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);
+        Checked checked = new Checked(
+                erasure, 0, until.map(time -> ",\"until\":\"" + time + '"').orElse(""), logId);
         if (!(mayBeTrimmed && erasure.before() > 0) && checked.copied.isEmpty() && !selections.hasMessage(erasure, 0)) {
             throw new RequestRefusedException(
                     Reason.NOTHING_TO_ERASE,

@@ -322,7 +322,11 @@ class ErasingNodeTest extends LoneNode {
 
         erase("customer-1");
 
-        assertThat(node.streams().named("failed:mailer").page(1, 10, Long.MAX_VALUE).entries()).isEmpty();
+        assertThat(node.streams()
+                        .named("failed:mailer")
+                        .page(1, 10, Long.MAX_VALUE)
+                        .entries())
+                .isEmpty();
     }
 
     @Test

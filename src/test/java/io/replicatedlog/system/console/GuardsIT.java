@@ -52,7 +52,7 @@ class GuardsIT {
             assertThat(command(node, "promote " + node.url() + " --timeout 5").output(1))
                     .contains(FORBIDDEN);
             assertThat(client.cluster()).doesNotContainKey("logId");
-assertThat(client.get("/api/v1/streams/order-1").body()).contains("not-ready", "create-log=false");
+            assertThat(client.get("/api/v1/streams/order-1").body()).contains("not-ready", "create-log=false");
 
             node.kill();
             node.moveDataAway();

@@ -1,17 +1,17 @@
 package io.replicatedlog.system.postgres;
 
-import io.replicatedlog.system.fixture.Postgres;
-import io.replicatedlog.system.fixture.Command;
-import java.sql.SQLException;
-import java.sql.Connection;
 import static io.replicatedlog.system.postgres.Commands.post;
 import static io.replicatedlog.system.postgres.Commands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.replicatedlog.system.fixture.Command;
+import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Program;
 import jakarta.json.Json;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -176,24 +176,24 @@ class MirrorIT extends BesideDatabase {
     }
 
     @Test
-void shouldGoOnBesideARebuildThatHangsWithItsLock() throws SQLException {
-    mirror("");
-    Program rebuild;
-    try (Connection blocker = db.connect()) {
-        blocker.setAutoCommit(false);
-        Postgres.run(blocker, "SELECT FROM orders_state FOR UPDATE");
-        rebuild = commands.start(commands.mirror(db.url(), "--rebuild"));
-        soon().until(() -> !db.sql("SELECT FROM pg_locks WHERE NOT granted").isEmpty());
-        Command.run("kill", "-STOP", "" + rebuild.handle().pid());
+    void shouldGoOnBesideARebuildThatHangsWithItsLock() throws SQLException {
+        mirror("");
+        Program rebuild;
+        try (Connection blocker = db.connect()) {
+            blocker.setAutoCommit(false);
+            Postgres.run(blocker, "SELECT FROM orders_state FOR UPDATE");
+            rebuild = commands.start(commands.mirror(db.url(), "--rebuild"));
+            soon().until(() -> !db.sql("SELECT FROM pg_locks WHERE NOT granted").isEmpty());
+            Command.run("kill", "-STOP", "" + rebuild.handle().pid());
+        }
+        append("order-1", "a");
+
+        mirror("");
+        assertThat(db.sql(ROWS)).containsExactly("order-1 a");
     }
-    append("order-1", "a");
 
-    mirror("");
-    assertThat(db.sql(ROWS)).containsExactly("order-1 a");
-}
-
-@Test
-void shouldChangeOnlyTheDifferencesInARebuildThroughAPooler() throws IOException {
+    @Test
+    void shouldChangeOnlyTheDifferencesInARebuildThroughAPooler() throws IOException {
         List.of("order-1", "order-1", "order-2").forEach(stream -> append(stream, "a"));
         String pooled = db.url(postgres.startPooler());
         commands.mirror(pooled, "--create --once").output();

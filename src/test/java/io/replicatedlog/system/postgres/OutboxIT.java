@@ -144,21 +144,23 @@ class OutboxIT extends BesideDatabase {
                         .body())
                 .contains("order-2");
         assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|2");
-assertThat(db.sql("SELECT erases FROM outbox_lost JOIN outbox_state USING (log_id)")).containsExactlyInAnyOrder("", "order-9");
-}
+        assertThat(db.sql("SELECT erases FROM outbox_lost JOIN outbox_state USING (log_id)"))
+                .containsExactlyInAnyOrder("", "order-9");
+    }
 
-@Test
-void shouldKeepTheOrderOfRowsThatAreRestoredIntoExistingTables() {
-    relay("");
-    db.sql(insert("order-1 first", "order-1 second"));
-    db.sql("UPDATE outbox SET message = message WHERE id = 1"); // now the dump has that row last
-    Path dump = db.dump();
-    db.sql("TRUNCATE outbox, outbox_state");
-    postgres.client("pg_restore", "--single-transaction", "--data-only", "-d", db.url(), dump.toString()).output();
+    @Test
+    void shouldKeepTheOrderOfRowsThatAreRestoredIntoExistingTables() {
+        relay("");
+        db.sql(insert("order-1 first", "order-1 second"));
+        db.sql("UPDATE outbox SET message = message WHERE id = 1"); // now the dump has that row last
+        Path dump = db.dump();
+        db.sql("TRUNCATE outbox, outbox_state");
+        postgres.client("pg_restore", "--single-transaction", "--data-only", "-d", db.url(), dump.toString())
+                .output();
 
-    relay("");
-    assertThat(orders(log)).containsExactly("order-1 first", "order-1 second");
-}
+        relay("");
+        assertThat(orders(log)).containsExactly("order-1 first", "order-1 second");
+    }
 
     @ParameterizedTest
     @ValueSource(strings = {"A trim may have taken", "An erasure has taken"})

@@ -100,7 +100,7 @@ final class HandlerCalls {
             return List.of();
         }
         hasOverruled = calls.values().stream().anyMatch(call -> call.overruledMs != Alarm.NEVER);
-List<Attempt> givenUp = new ArrayList<>();
+        List<Attempt> givenUp = new ArrayList<>();
         calls.forEach((attempt, call) -> {
             if (call.overruledMs == Alarm.NEVER) {
                 return;

@@ -54,7 +54,7 @@ public final class Rebuild {
             // A running instance may have applied a later erasure. With the lock it stands still, and the copy passes
             // it.
             database.limitPauses();
-database.query(schema.sql("SELECT FROM ${table_state} FOR UPDATE"), row -> true);
+            database.query(schema.sql("SELECT FROM ${table_state} FOR UPDATE"), row -> true);
             catchUp();
             takeOver();
             return true;

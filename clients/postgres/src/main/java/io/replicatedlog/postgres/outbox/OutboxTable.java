@@ -130,7 +130,10 @@ final class OutboxTable {
         return row.getString("tag") == null
                 ? Optional.empty()
                 : Optional.of(new Row(
-                        new Key(row.getLong("id"), row.getString("tag"), row.getBoolean("erases") ? row.getString("stream") : ""),
+                        new Key(
+                                row.getLong("id"),
+                                row.getString("tag"),
+                                row.getBoolean("erases") ? row.getString("stream") : ""),
                         row.getString("stream"),
                         row.getString("message"),
                         row.getLong("log_offset")));

@@ -1,12 +1,12 @@
 package io.replicatedlog.postgres.outbox;
 
-import java.util.Objects;
 import io.replicatedlog.client.FeedEvent;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -108,7 +108,7 @@ final class RestoredLog {
 
     private boolean compare(boolean isAccepted) throws SQLException {
         database.limitPauses();
-List<Long> deleted = database.query(
+        List<Long> deleted = database.query(
                 schema.sql("SELECT deleted_offset FROM ${table_state} WHERE log_id = ? AND next_offset = ? FOR UPDATE"),
                 row -> row.getLong(1),
                 state.next().logId(),
