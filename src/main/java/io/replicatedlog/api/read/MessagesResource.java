@@ -41,7 +41,7 @@ public class MessagesResource {
             @Suspended AsyncResponse suspended) {
         Query.number("from", from, 0, 0, Query.MAX_OFFSET); // only an offset, not "end"
         ReadFormat format = from == null && limit == null ? ReadFormat.MESSAGES : ReadFormat.MESSAGES_AND_NEXT;
-        ReadParameters given = new ReadParameters(from, limit, null, null, null, null, null, null, null);
+        ReadParameters given = new ReadParameters(from, limit, null, null, null, null, null, null, null, null);
         answers.read(request, suspended, node.wholeLog(ReadLevel.LOCAL), format, given);
     }
 
