@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.ConsumersBehind;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.LogFullException;
@@ -202,7 +203,7 @@ class KeepingNodeTest extends LoneNode {
     }
 
     private ConsumersBehind behind(long offset) {
-        return ConsumersBehind.of(offset, node.storage().log(), node.streams(), time);
+        return ConsumersBehind.of(offset, new ConsumerLog(node.shown(), node.streams()), time);
     }
 
     @Test

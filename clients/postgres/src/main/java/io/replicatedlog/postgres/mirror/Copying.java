@@ -7,6 +7,7 @@ import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
+import io.replicatedlog.client.UnavailableException;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.postgres.Database;
@@ -95,10 +96,19 @@ final class Copying {
 
     /** A level below linearizable would let a node that is cut off hold the table back. */
     private FeedPage read(Bookmark from, boolean waits) {
-        FeedPage page = answer(takeAhead(from)
-                .orElseGet(() -> waits
-                        ? feed.poll(from, pageEntries, Level.LINEARIZABLE)
-                        : feed.read(from, pageEntries, Level.LINEARIZABLE)));
+        FeedPage page;
+        try {
+            page = answer(takeAhead(from)
+                    .orElseGet(() -> waits
+                            ? feed.poll(from, pageEntries, Level.LINEARIZABLE)
+                            : feed.read(from, pageEntries, Level.LINEARIZABLE)));
+        } catch (UnavailableException e) {
+            if (pageEntries == 1) {
+                throw e;
+            }
+            pageEntries = 1; // large messages may have made the page too big for the network or the heap
+            return read(from, waits);
+        }
         if (from.offset() == 0 && page.start() > 0) { // from 0, the log reports no trim of a stream without entries
             throw Mirror.trimmed(from, page.start(), null);
         }
