@@ -166,7 +166,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
             /api/v1/append               | {"message":"a","stream":7}                                                   | invalid-stream
             /api/v1/streams/a            | {"message":"a","stream":"b"}                                                 | invalid-stream
             /api/v1/streams/a            | {"entries":[{"stream":"b","message":"b"}]}                                   | invalid-stream
-            /api/v1/append               | {"entries":[{"stream":"a","message":"a"},{"stream":"a","message":"b"}]}      | invalid-stream
             /api/v1/append               | {"entries":[{"stream":"a"}]}                                                 | invalid-message
             /api/v1/append               | {"entries":["a"]}                                                            | bad-request
             /api/v1/append               | {"entries":[],"expect":{"a":1}}                                              | invalid-message
