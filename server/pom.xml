@@ -542,6 +542,12 @@
                         <name name="META-INF/LICENSE.md"/>
                       </restrict>
                     </concat>
+                    <concat destfile="${work}/legal/META-INF/LICENSE" binary="true">
+                      <restrict>
+                        <archives refid="libraries"/>
+                        <name name="META-INF/LICENSE"/>
+                      </restrict>
+                    </concat>
                     <concat destfile="${work}/legal/META-INF/NOTICE.md" binary="true">
                       <restrict>
                         <archives refid="libraries"/>

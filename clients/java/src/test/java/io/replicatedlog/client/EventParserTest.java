@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.client.internal.events.EventParser;
 import io.replicatedlog.client.internal.events.EventParser.Event;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -76,11 +77,15 @@ class EventParserTest {
     @Test
     void shouldParseALongLineInLinearTime() {
         String data = "x".repeat(32 * 1024 * 1024);
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long startNanos = threads.getCurrentThreadCpuTime();
 
-        Assertions.assertTimeout(
-                Duration.ofSeconds(5),
-                () -> assertThat(read("data: " + data + "\n\n", 1_000))
-                        .singleElement()
-                        .satisfies(event -> assertThat(event.data()).hasSameSizeAs(data)));
+        assertThat(read("data: " + data + "\n\n", 1_000))
+                .singleElement()
+                .satisfies(event -> assertThat(event.data()).hasSameSizeAs(data));
+
+        // Not the clock, which also counts other processes. A copy of the line for each piece would take minutes.
+        assertThat(Duration.ofNanos(threads.getCurrentThreadCpuTime() - startNanos))
+                .isLessThan(Duration.ofSeconds(15));
     }
 }
