@@ -80,7 +80,9 @@ class StreamedAnswersIT {
             "/api/v1/streams",
             "/api/v1/cluster",
             "/api/v1/cluster/primary",
-            "/api/v1/ready");
+            "/api/v1/ready",
+            "/api/v1/consumers",
+            "/api/v1/consumers/{name}");
 
     private record Protocol(String option, boolean isTls) {}
 
