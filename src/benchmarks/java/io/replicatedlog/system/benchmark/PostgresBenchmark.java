@@ -1,14 +1,14 @@
 package io.replicatedlog.system.benchmark;
 
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
-import io.replicatedlog.system.postgres.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,8 +37,8 @@ class PostgresBenchmark {
                 SecuredCluster cluster =
                         new SecuredCluster("postgres", Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000"))) {
             cluster.start();
-            try (Commands commands =
-                    new Commands(cluster, cluster.awaitPrimary().url())) {
+            try (DatabaseCommands commands =
+                    new DatabaseCommands(cluster, cluster.awaitPrimary().url())) {
                 Db reports = postgres.newDatabase();
                 Db shop = postgres.newDatabase();
                 commands.outbox(shop.url(), "--create --once").output();
@@ -51,7 +51,7 @@ class PostgresBenchmark {
         }
     }
 
-    private void load(Postgres postgres, Db reports, LogClient log, Commands commands) {
+    private void load(Postgres postgres, Db reports, LogClient log, DatabaseCommands commands) {
         commands.mirror(reports.url(), "--create --once").output();
         for (int first = 0; first < ENTRIES; first += AT_ONCE) {
             String entries = IntStream.range(first, first + AT_ONCE)

@@ -1,9 +1,10 @@
 package io.replicatedlog.system.postgres;
 
-import static io.replicatedlog.system.postgres.Commands.post;
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
@@ -26,7 +27,7 @@ abstract class BesideDatabase {
 
     SecuredCluster cluster;
     LogClient log;
-    Commands commands;
+    DatabaseCommands commands;
     Db db;
 
     @BeforeAll
@@ -44,7 +45,7 @@ abstract class BesideDatabase {
     @BeforeEach
     void empty(SecuredCluster shared) {
         cluster = shared;
-        commands = new Commands(cluster, Commands.secondaryOf(cluster));
+        commands = new DatabaseCommands(cluster, DatabaseCommands.secondaryOf(cluster));
         log = cluster.awaitPrimary().admin();
         assertThat(log.post("/api/test/clean", "").status()).isEqualTo(200);
         db = postgres.newDatabase();

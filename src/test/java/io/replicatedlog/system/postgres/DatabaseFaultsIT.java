@@ -1,13 +1,14 @@
 package io.replicatedlog.system.postgres;
 
-import static io.replicatedlog.system.postgres.Commands.post;
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.Seeds;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.Command;
+import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
@@ -46,7 +47,7 @@ class DatabaseFaultsIT {
     private Path folder;
 
     private SecuredCluster cluster;
-    private Commands commands;
+    private DatabaseCommands commands;
     private Postgres writing;
     private Postgres reading;
     private Db shop;
@@ -118,7 +119,7 @@ class DatabaseFaultsIT {
         reading = started(new Postgres());
         cluster = started(new SecuredCluster("database-faults", Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000")));
         cluster.start();
-        commands = started(new Commands(
+        commands = started(new DatabaseCommands(
                 cluster,
                 String.join(",", cluster.members.stream().map(Member::url).toList())));
         shop = writing.newDatabase();

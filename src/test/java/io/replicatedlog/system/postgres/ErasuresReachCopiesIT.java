@@ -1,10 +1,11 @@
 package io.replicatedlog.system.postgres;
 
-import static io.replicatedlog.system.postgres.Commands.post;
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
@@ -41,13 +42,13 @@ class ErasuresReachCopiesIT {
     private LogClient log;
     private LogClient reader;
     private String secondary;
-    private Commands commands;
+    private DatabaseCommands commands;
 
     @BeforeEach
     void empty(SecuredCluster shared) {
         cluster = shared;
-        secondary = Commands.secondaryOf(cluster);
-        commands = new Commands(cluster, secondary);
+        secondary = DatabaseCommands.secondaryOf(cluster);
+        commands = new DatabaseCommands(cluster, secondary);
         log = cluster.awaitPrimary().admin();
         assertThat(log.post("/api/test/clean", "").status()).isEqualTo(200);
         reader = new LogClient(secondary, Duration.ofSeconds(60))

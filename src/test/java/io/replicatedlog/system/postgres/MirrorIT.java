@@ -1,11 +1,12 @@
 package io.replicatedlog.system.postgres;
 
-import static io.replicatedlog.system.postgres.Commands.post;
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.system.fixture.Command;
+import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Program;
 import jakarta.json.Json;
@@ -200,8 +201,10 @@ class MirrorIT extends BesideDatabase {
         db.sql("CREATE VIEW counted AS SELECT count(*) FROM orders");
         String narrower = "mirror orders order-1 --once --database " + pooled;
 
-        assertThat(commands.of(narrower, Commands.OF_MIRROR).output(1)).contains("mirrors order-*, not order-1");
-        assertThat(commands.of(narrower + " --rebuild", Commands.OF_MIRROR).output())
+        assertThat(commands.of(narrower, DatabaseCommands.OF_MIRROR).output(1))
+                .contains("mirrors order-*, not order-1");
+        assertThat(commands.of(narrower + " --rebuild", DatabaseCommands.OF_MIRROR)
+                        .output())
                 .contains("deleted 1 rows, and inserted 0");
         assertThat(db.one("SELECT * FROM counted")).isEqualTo("2");
 

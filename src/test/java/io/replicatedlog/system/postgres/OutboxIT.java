@@ -1,9 +1,9 @@
 package io.replicatedlog.system.postgres;
 
-import static io.replicatedlog.system.postgres.Commands.insert;
-import static io.replicatedlog.system.postgres.Commands.orders;
-import static io.replicatedlog.system.postgres.Commands.post;
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.insert;
+import static io.replicatedlog.system.fixture.DatabaseCommands.orders;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,10 +1,11 @@
 package io.replicatedlog.system.postgres;
 
-import static io.replicatedlog.system.postgres.Commands.insert;
-import static io.replicatedlog.system.postgres.Commands.orders;
-import static io.replicatedlog.system.postgres.Commands.soon;
+import static io.replicatedlog.system.fixture.DatabaseCommands.insert;
+import static io.replicatedlog.system.fixture.DatabaseCommands.orders;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Postgres;
@@ -26,7 +27,7 @@ class RestoredLogIT {
                 LibertyNode node = LibertyCluster.node("restored-log", "node", Map.of())
                         .launch()
                         .awaitReady();
-                Commands commands = new Commands(node.url())) {
+                DatabaseCommands commands = new DatabaseCommands(node.url())) {
             Db db = postgres.newDatabase();
             soon().until(node::leads);
             Path empty = folder.resolve("empty");
@@ -65,7 +66,7 @@ class RestoredLogIT {
         }
     }
 
-    private static void restore(LibertyNode node, Commands commands, Path backup) {
+    private static void restore(LibertyNode node, DatabaseCommands commands, Path backup) {
         node.kill();
         node.moveDataAway();
         commands.of("restore " + backup + " " + node.data()).output();
