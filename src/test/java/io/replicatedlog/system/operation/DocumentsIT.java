@@ -56,7 +56,7 @@ class DocumentsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "api, 12",
+        "api, 13",
         "archive, 2",
         "audit, 5",
         "collect-events, 3",
