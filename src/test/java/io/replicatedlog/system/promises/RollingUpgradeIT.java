@@ -43,6 +43,9 @@ class RollingUpgradeIT {
     private static final String STOCK = "stock-3";
     private static final Duration ELECTION = Duration.ofMinutes(1);
 
+    /** Beside other tests, a cold primary can be silent for longer than the default, and would lose its role. */
+    private static final Map<String, String> PATIENT = Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "4000");
+
     /** The expected messages of the log. */
     private final List<String> messages = new ArrayList<>();
 
@@ -65,16 +68,20 @@ class RollingUpgradeIT {
         Map<String, String> released = LastRelease.build(release);
         String cluster = "upgrade-" + release;
         try (LibertyNode updated = LibertyCluster.node(
-                        cluster, "updated", Map.of("APP_MODE", "SECONDARY", "REPLICATEDLOG_PROTECT", "audit-*"));
+                        cluster,
+                        "updated",
+                        LibertyCluster.with(
+                                PATIENT, Map.of("APP_MODE", "SECONDARY", "REPLICATEDLOG_PROTECT", "audit-*")));
                 LibertyNode old = LibertyCluster.coldNode(
                         cluster,
                         "old",
                         LibertyCluster.with(
                                 released, Map.of("APP_MODE", "PRIMARY", "SECONDARY_URLS", updated.url())))) {
+            old.configure(PATIENT);
             updated.launch();
             old.launch().awaitReady();
             updated.awaitReady();
-            awaitAppends(old, updated);
+            awaitEitherAsPrimary(old, updated);
             List<LibertyNode> both = List.of(old, updated);
 
             assertBecomesPrimary(old, updated);
@@ -222,7 +229,7 @@ class RollingUpgradeIT {
     }
 
     /**
-     * Waits for the election after a restart, which either of two members may win. A stopping primary can transfer its
+     * Waits for the election after a start, which either of two members may win. A stopping primary can transfer its
      * leadership only with its own vote, and may close its port before it is asked for that vote.
      */
     private static void awaitEitherAsPrimary(LibertyNode one, LibertyNode other) {
