@@ -26,6 +26,7 @@ class PostgresBenchmark {
 
     private static final int ENTRIES = Integer.getInteger("bench.entries", 1_000_000);
     private static final int AT_ONCE = 5_000;
+    private static final int BACKLOG = 200_000;
     private static final int COMMITS = 200;
 
     @TempDir
@@ -34,8 +35,8 @@ class PostgresBenchmark {
     @Test
     void shouldKeepUp() throws Exception {
         try (Postgres postgres = new Postgres();
-                SecuredCluster cluster =
-                        new SecuredCluster("postgres", Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000"))) {
+                SecuredCluster cluster = new SecuredCluster(
+                        "postgres", Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000", "JVM_ARGS", ""))) {
             cluster.start();
             try (DatabaseCommands commands =
                     new DatabaseCommands(cluster, cluster.awaitPrimary().url())) {
@@ -43,9 +44,14 @@ class PostgresBenchmark {
                 Db shop = postgres.newDatabase();
                 commands.outbox(shop.url(), "--create --once").output();
                 load(postgres, reports, cluster.awaitPrimary().admin(), commands);
-                commands.start(commands.outbox(shop.url(), ""));
-                pgbench(postgres, shop);
-                commands.start(commands.mirror(reports.url(), ""));
+                commands.start(optimizing(commands.outbox(shop.url(), "")));
+                backlog(shop);
+                shop.sql(
+                        "CREATE TABLE plain (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, stream text, message text)");
+                pgbench(postgres, shop, "plain", 10);
+                pgbench(postgres, shop, "outbox", 30);
+                pgbenchWithHalfOfTheCores(postgres, shop);
+                commands.start(optimizing(commands.mirror(reports.url(), "")));
                 latency(shop, reports);
             }
         }
@@ -61,7 +67,7 @@ class PostgresBenchmark {
             assertThat(log.post("/api/v1/append", entries.replace('\'', '"')).status())
                     .isEqualTo(200);
         }
-        double mirrored = rate(commands.mirror(reports.url(), "--once"));
+        double mirrored = rate(optimizing(commands.mirror(reports.url(), "--once")));
         assertThat(reports.one("SELECT count(data) FROM orders")).isEqualTo("" + ENTRIES);
 
         Path rows = folder.resolve("rows");
@@ -71,45 +77,69 @@ class PostgresBenchmark {
         System.out.printf("mirror %.0f rows/s, COPY %.0f rows/s: %.0f %%%n", mirrored, copied, 100 * mirrored / copied);
     }
 
+    /** Tests use only Java's quick compiler, with which TLS is several times slower. */
+    private static Program optimizing(Program command) {
+        return command.with("_JAVA_OPTIONS", "-Xmx128m -XX:TieredStopAtLevel=4");
+    }
+
     private static double rate(Program program) {
         long startNanos = System.nanoTime();
         program.output();
         return ENTRIES * 1e9 / (System.nanoTime() - startNanos);
     }
 
-    private void pgbench(Postgres postgres, Db shop) throws IOException, InterruptedException {
-        shop.sql("CREATE TABLE plain (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, stream text, message text)");
-        for (String table : new String[] {"outbox", "plain"}) {
-            Path script = Files.writeString(
-                    folder.resolve(table),
-                    "\\set n random(1, 10000)\nINSERT INTO " + table
-                            + " (stream, message) VALUES ('order-' || :n, jsonb_build_object('type', 'paid', 'cents', :n));\n");
-            try (Program pgbench = postgres.client(
-                            "pgbench",
-                            "-n",
-                            "-c16",
-                            "-T",
-                            "outbox".equals(table) ? "40" : "10",
-                            "-f",
-                            script.toString(),
-                            shop.url())
-                    .start()) {
-                long mostUnsent = 0;
-                String oldest = "0";
-                while (pgbench.isAlive()) {
-                    Thread.sleep(1_000);
-                    oldest = shop.one("SELECT oldest_unsent_seconds FROM outbox_status");
-                    mostUnsent = Math.max(mostUnsent, Long.parseLong(shop.one("SELECT unsent FROM outbox_status")));
-                }
-                System.out.printf(
-                        "pgbench into %s: %s; at most %d rows unsent, the oldest %s s at the end%n",
-                        table,
-                        pgbench.printed().replaceAll("(?s).*tps = ([0-9]+).*", "$1 commits/s"),
-                        mostUnsent,
-                        oldest);
+    /** Also warms the command up. */
+    private static void backlog(Db shop) {
+        shop.sql(
+                "INSERT INTO outbox (stream, message) SELECT 'order-' || n % 10000, jsonb_build_object('type', 'paid', 'cents', n)"
+                        + " FROM generate_series(1, " + BACKLOG + ") n");
+        long startNanos = System.nanoTime();
+        soon().until(() -> shop.sql("SELECT id FROM outbox WHERE sent_at IS NULL ORDER BY place DESC LIMIT 1")
+                .isEmpty());
+        System.out.printf(
+                "the outbox sends a backlog at %.0f rows/s%n", BACKLOG * 1e9 / (System.nanoTime() - startNanos));
+    }
+
+    /**
+     * Linux shares the processors between sessions first. Each connection of PostgreSQL is a session, and the nodes and the command are one
+     * together. So they get a seventeenth, unless root raises their share.
+     */
+    private void pgbenchWithHalfOfTheCores(Postgres postgres, Db shop) throws IOException, InterruptedException {
+        Path share = Path.of("/proc/self/autogroup");
+        if (Files.exists(share) && "root".equals(System.getProperty("user.name"))) {
+            Files.writeString(share, "-12");
+            try {
+                System.out.print("with half of the cores for the log: ");
+                pgbench(postgres, shop, "outbox", 30);
+            } finally {
+                Files.writeString(share, "0");
             }
-            soon().until(() -> "0".equals(shop.one("SELECT unsent FROM outbox_status")));
         }
+    }
+
+    private void pgbench(Postgres postgres, Db shop, String table, int seconds)
+            throws IOException, InterruptedException {
+        Path script = Files.writeString(
+                folder.resolve(table),
+                "\\set n random(1, 10000)\nINSERT INTO " + table
+                        + " (stream, message) VALUES ('order-' || :n, jsonb_build_object('type', 'paid', 'cents', :n));\n");
+        try (Program pgbench = postgres.client(
+                        "pgbench", "-n", "-c16", "-T" + seconds, "-f", script.toString(), shop.url())
+                .start()) {
+            long mostUnsent = 0;
+            long oldest = 0;
+            while (pgbench.isAlive()) {
+                Thread.sleep(2_000);
+                String[] status = shop.one("SELECT unsent, oldest_unsent_seconds FROM outbox_status")
+                        .split("\\|");
+                mostUnsent = Math.max(mostUnsent, Long.parseLong(status[0]));
+                oldest = Math.max(oldest, Long.parseLong(status[1]));
+            }
+            System.out.printf(
+                    "pgbench into %s: %s; at most %d rows unsent, for at most %d s%n",
+                    table, pgbench.printed().replaceAll("(?s).*tps = ([0-9]+).*", "$1 commits/s"), mostUnsent, oldest);
+        }
+        soon().until(() -> "0".equals(shop.one("SELECT unsent FROM outbox_status")));
     }
 
     private static void latency(Db shop, Db reports) throws SQLException, InterruptedException {

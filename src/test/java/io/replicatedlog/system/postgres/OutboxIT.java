@@ -86,6 +86,34 @@ class OutboxIT extends BesideDatabase {
         assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|0");
     }
 
+    /** The command reads the table once at its start, to forget refusals. */
+    @Test
+    void shouldNotReadTheSentRowsAgainForEachBatch() {
+        String rows = "INSERT INTO outbox (stream, message) SELECT 'order-1', 'm' FROM generate_series(1, %d)";
+        relay("");
+        db.sql("ALTER TABLE outbox SET (autovacuum_enabled = off);" + rows.formatted(20_000));
+        relay("");
+        db.sql(rows.formatted(400));
+        long before = rowsRead();
+
+        relay("");
+
+        assertThat(rowsRead() - before).isBetween(400L, 60_000L);
+        assertThat(db.one("SELECT count(sent_at) FROM outbox")).isEqualTo("20400");
+    }
+
+    /** A session reports its work when it ends. */
+    private long rowsRead() {
+        soon().until(
+                        () -> "1"
+                                .equals(
+                                        db.one(
+                                                "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND usename = 'app'")));
+        return Long.parseLong(db.one("""
+                SELECT seq_tup_read + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes WHERE relname = 'outbox')
+                FROM pg_stat_user_tables WHERE relname = 'outbox'"""));
+    }
+
     @Test
     void shouldHoldBackOnlyTheStreamOfARefusedRow() {
         relay("");

@@ -22,6 +22,12 @@ public final class Database implements AutoCloseable {
     /** The driver writes no lines of its own. The field keeps the logger, and so its level, alive. */
     private static final Logger DRIVER = Logger.getLogger("org.postgresql");
 
+    /** The driver sends both statements as one transaction, with which these settings end. */
+    private static final String BY_INDEX = """
+            SELECT set_config('enable_bitmapscan', 'off', true), set_config('enable_hashjoin', 'off', true),
+                set_config('enable_mergejoin', 'off', true), set_config('random_page_cost', '1', true), set_config('jit', 'off', true);
+            """;
+
     private final DatabaseAddress address;
 
     /** {@code null} while there is none. */
@@ -45,14 +51,28 @@ public final class Database implements AutoCloseable {
 
     /** @param parameters texts, numbers, booleans, or arrays of one of these */
     public <T> List<T> query(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepared(sql, parameters);
-                ResultSet rows = statement.executeQuery()) {
-            List<T> all = new ArrayList<>();
-            while (rows.next()) {
-                all.add(reader.read(rows));
-            }
-            return all;
+        try (PreparedStatement statement = prepared(sql, parameters)) {
+            return all(statement.executeQuery(), reader);
         }
+    }
+
+    /**
+     * As {@link #query}, for a few rows of a table that changes faster than its statistics. The planner would join by reading the whole
+     * table. Or it would scan a bitmap, which visits the dead rows of an index again each time.
+     */
+    public <T> List<T> queryByIndex(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = prepared(BY_INDEX + sql, parameters)) {
+            statement.execute();
+            return statement.getMoreResults() ? all(statement.getResultSet(), reader) : List.of();
+        }
+    }
+
+    private static <T> List<T> all(ResultSet rows, RowReader<T> reader) throws SQLException {
+        List<T> all = new ArrayList<>();
+        while (rows.next()) {
+            all.add(reader.read(rows));
+        }
+        return all;
     }
 
     /** Reads the only row of a query of a table {@code …_state}, or of an aggregate. */

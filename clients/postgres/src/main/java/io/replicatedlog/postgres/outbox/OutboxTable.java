@@ -108,7 +108,7 @@ final class OutboxTable {
     }
 
     private Batch batch(String rows, Object... parameters) throws SQLException {
-        List<Map.Entry<State, Optional<Row>>> found = database.query(
+        List<Map.Entry<State, Optional<Row>>> found = database.queryByIndex(
                 schema.sql("SELECT " + STATE + ", " + ROW + " FROM ${table_state} s LEFT JOIN (" + rows
                         + ") o ON true ORDER BY o.place"),
                 row -> Map.entry(state(row), row(row)),
@@ -147,7 +147,7 @@ final class OutboxTable {
     LongSummaryStatistics mark(Bookmark from, long until, List<Sent> sent) throws SQLException {
         Object[] listed = columns(sent);
         return database
-                .query(
+                .queryByIndex(
                         schema.sql("""
                         WITH moved AS (
                             UPDATE ${table_state} SET next_offset = ? WHERE log_id = ? AND next_offset = ? RETURNING log_id),

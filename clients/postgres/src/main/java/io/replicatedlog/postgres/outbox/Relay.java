@@ -43,9 +43,11 @@ public final class Relay implements Work {
     /** The start of the name of the stream of receipts. */
     public static final String RECEIPTS = "outbox:";
 
-    static final int PAGE_RECEIPTS = 50;
+    static final int PAGE_RECEIPTS = 20;
 
-    private static final int MAX_BATCH_ROWS = 1_000;
+    /** The receipt of so many erasures with the longest names still fits into one message. */
+    private static final int MAX_BATCH_ROWS = 4_000;
+
     private static final int MAX_ERASURES = 20;
 
     /** A notification would make all commits of the database take one lock, so the relay asks. */
