@@ -1,6 +1,7 @@
 package io.replicatedlog.client.consumer;
 
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /**
  * Options of a consumer. Immutable; each method returns new options:
@@ -15,43 +16,46 @@ public final class ConsumerOptions {
 
     private static final int MAX_PARALLEL = 1_000;
 
-    private final long leaseMs;
-    private final int attempts;
+    private final Values values;
 
-    /** 0 for the default. */
-    private final int maxUnacknowledged;
+    /** Never changed once options have them. */
+    private static final class Values {
+        long leaseMs = 15_000;
+        int attempts = Integer.MAX_VALUE;
 
-    private final int parallel;
-    private final boolean isOnDemand;
-    private final long closeTimeoutMs;
-    private final int pauseAfter;
-    private final boolean isFromEnd;
-    private final boolean hasErasures;
+        /** 0 for the default. */
+        int maxUnacknowledged;
+
+        int parallel = 1;
+        boolean isOnDemand;
+        long closeTimeoutMs = 10_000;
+        int pauseAfter = Integer.MAX_VALUE;
+        boolean isFromEnd;
+        boolean hasErasures;
+    }
 
     /** Creates the default options. */
     public ConsumerOptions() {
-        this(15_000, Integer.MAX_VALUE, 0, 1, false, 10_000, Integer.MAX_VALUE, false, false);
+        this(new Values());
     }
 
-    private ConsumerOptions(
-            long leaseMs,
-            int attempts,
-            int maxUnacknowledged,
-            int parallel,
-            boolean isOnDemand,
-            long closeTimeoutMs,
-            int pauseAfter,
-            boolean isFromEnd,
-            boolean hasErasures) {
-        this.leaseMs = leaseMs;
-        this.attempts = attempts;
-        this.maxUnacknowledged = maxUnacknowledged;
-        this.parallel = parallel;
-        this.isOnDemand = isOnDemand;
-        this.closeTimeoutMs = closeTimeoutMs;
-        this.pauseAfter = pauseAfter;
-        this.isFromEnd = isFromEnd;
-        this.hasErasures = hasErasures;
+    private ConsumerOptions(Values values) {
+        this.values = values;
+    }
+
+    private ConsumerOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.leaseMs = values.leaseMs;
+        copy.attempts = values.attempts;
+        copy.maxUnacknowledged = values.maxUnacknowledged;
+        copy.parallel = values.parallel;
+        copy.isOnDemand = values.isOnDemand;
+        copy.closeTimeoutMs = values.closeTimeoutMs;
+        copy.pauseAfter = values.pauseAfter;
+        copy.isFromEnd = values.isFromEnd;
+        copy.hasErasures = values.hasErasures;
+        change.accept(copy);
+        return new ConsumerOptions(copy);
     }
 
     /**
@@ -64,16 +68,7 @@ public final class ConsumerOptions {
         if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(MAX_LEASE) > 0) {
             throw new IllegalArgumentException("Invalid lease " + time + ": expected 1 s to 1 h");
         }
-        return new ConsumerOptions(
-                time.toMillis(),
-                attempts,
-                maxUnacknowledged,
-                parallel,
-                isOnDemand,
-                closeTimeoutMs,
-                pauseAfter,
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.leaseMs = time.toMillis());
     }
 
     /**
@@ -85,16 +80,7 @@ public final class ConsumerOptions {
      * @throws IllegalArgumentException if the number is less than 1
      */
     public ConsumerOptions attempts(int limit) {
-        return new ConsumerOptions(
-                leaseMs,
-                requirePositive("attempts", limit),
-                maxUnacknowledged,
-                parallel,
-                isOnDemand,
-                closeTimeoutMs,
-                pauseAfter,
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.attempts = requirePositive("attempts", limit));
     }
 
     /**
@@ -105,16 +91,7 @@ public final class ConsumerOptions {
      * @throws IllegalArgumentException if the number is less than 1
      */
     public ConsumerOptions maxUnacknowledged(int entries) {
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                requirePositive("maxUnacknowledged", entries),
-                parallel,
-                isOnDemand,
-                closeTimeoutMs,
-                pauseAfter,
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.maxUnacknowledged = requirePositive("maxUnacknowledged", entries));
     }
 
     /**
@@ -128,30 +105,12 @@ public final class ConsumerOptions {
         if (streams < 1 || streams > MAX_PARALLEL) {
             throw new IllegalArgumentException("Invalid parallel: expected 1 to " + MAX_PARALLEL + ", not " + streams);
         }
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                maxUnacknowledged,
-                streams,
-                isOnDemand,
-                closeTimeoutMs,
-                pauseAfter,
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.parallel = streams);
     }
 
     /** Makes the consumer call its handler only as often as {@link LogConsumer#request} has allowed. */
     public ConsumerOptions onDemand() {
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                maxUnacknowledged,
-                parallel,
-                true,
-                closeTimeoutMs,
-                pauseAfter,
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.isOnDemand = true);
     }
 
     /**
@@ -164,16 +123,7 @@ public final class ConsumerOptions {
         if (limit.isNegative() || limit.compareTo(Duration.ofHours(1)) > 0) {
             throw new IllegalArgumentException("Invalid closeTimeout " + limit + ": expected 0 to 1 h");
         }
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                maxUnacknowledged,
-                parallel,
-                isOnDemand,
-                limit.toMillis(),
-                pauseAfter,
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.closeTimeoutMs = limit.toMillis());
     }
 
     /**
@@ -183,30 +133,12 @@ public final class ConsumerOptions {
      * @throws IllegalArgumentException if the number is less than 1
      */
     public ConsumerOptions pauseAfter(int entries) {
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                maxUnacknowledged,
-                parallel,
-                isOnDemand,
-                closeTimeoutMs,
-                requirePositive("pauseAfter", entries),
-                isFromEnd,
-                hasErasures);
+        return with(copy -> copy.pauseAfter = requirePositive("pauseAfter", entries));
     }
 
     /** Makes a consumer without a position begin at the end of the log, not at its start. A stored position always counts. */
     public ConsumerOptions fromEnd() {
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                maxUnacknowledged,
-                parallel,
-                isOnDemand,
-                closeTimeoutMs,
-                pauseAfter,
-                true,
-                hasErasures);
+        return with(copy -> copy.isFromEnd = true);
     }
 
     /**
@@ -215,20 +147,11 @@ public final class ConsumerOptions {
      * erasure is never set aside. Nodes before release 0.6.0 refuse the reads of such a consumer.
      */
     public ConsumerOptions withErasures() {
-        return new ConsumerOptions(
-                leaseMs,
-                attempts,
-                maxUnacknowledged,
-                parallel,
-                isOnDemand,
-                closeTimeoutMs,
-                pauseAfter,
-                isFromEnd,
-                true);
+        return with(copy -> copy.hasErasures = true);
     }
 
     boolean hasErasures() {
-        return hasErasures;
+        return values.hasErasures;
     }
 
     private static int requirePositive(String option, int value) {
@@ -239,38 +162,38 @@ public final class ConsumerOptions {
     }
 
     long leaseMs() {
-        return leaseMs;
+        return values.leaseMs;
     }
 
     int attempts() {
-        return attempts;
+        return values.attempts;
     }
 
     int maxUnacknowledged() {
-        return maxUnacknowledged > 0 ? maxUnacknowledged : isParallel() ? 10_000 : 256;
+        return values.maxUnacknowledged > 0 ? values.maxUnacknowledged : isParallel() ? 10_000 : 256;
     }
 
     int parallel() {
-        return parallel;
+        return values.parallel;
     }
 
     boolean isParallel() {
-        return parallel > 1;
+        return values.parallel > 1;
     }
 
     boolean isOnDemand() {
-        return isOnDemand;
+        return values.isOnDemand;
     }
 
     int pauseAfter() {
-        return pauseAfter;
+        return values.pauseAfter;
     }
 
     boolean isFromEnd() {
-        return isFromEnd;
+        return values.isFromEnd;
     }
 
     long closeTimeoutMs() {
-        return closeTimeoutMs;
+        return values.closeTimeoutMs;
     }
 }
