@@ -13,7 +13,7 @@
   <artifactId>replicated-log-store</artifactId>
 
   <name>Replicated Log Store</name>
-  <description>Records, segments, the identity of a node, and backups, for the server and the commands. Needs only the JDK.</description>
+  <description>Records, segments, the identity of a node, and backups, for the server and the commands. Only a search needs more than the JDK.</description>
 
   <properties>
     <source.folder>src</source.folder>
@@ -22,6 +22,17 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>jakarta.json</groupId>
+      <artifactId>jakarta.json-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.parsson</groupId>
+      <artifactId>parsson</artifactId>
+      <version>${parsson.version}</version>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>org.jetbrains.lincheck</groupId>
       <artifactId>lincheck</artifactId>

@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { Entry, type Stored } from './entry.js';
 import { Nodes } from './nodes.js';
-import type { AppendOptions, Appended, LogOptions } from './options.js';
+import type { AppendOptions, Appended, Filter, LogOptions } from './options.js';
 
 export const PAGE_ENTRIES = 1_000;
 export const POLL_MS = 1_000;
@@ -28,7 +28,18 @@ export interface Page<T = unknown> extends Ends {
   logId: string;
 }
 
-export type Query = Record<string, string | number | undefined>;
+export type Query = Record<string, string | number | readonly string[] | undefined>;
+
+/** The parameters of a read. The node checks them. */
+export function selected({ where = {}, contains, by, ignoreCase }: Filter): Query {
+  const conditions = Object.entries(where).map(([path, value]) => {
+    if (!['string', 'number', 'bigint', 'boolean'].includes(typeof value)) {
+      throw new TypeError("Each value of where must be a string, a number or a boolean, as in { 'customer.id': 17 }");
+    }
+    return `${path}=${value}`;
+  });
+  return { where: conditions, contains, by, case: ignoreCase ? 'ignore' : undefined };
+}
 
 export function requireStream(stream: string): string {
   if (typeof stream !== 'string' || !/^(?!\.{1,2}$)[\w.~:-]{1,200}$/.test(stream)) {
@@ -112,10 +123,11 @@ export class Calls {
 
   /** Every read is linearizable, so that no node can answer from behind. */
   async page<T>(streams: string | undefined, logId: string, query: Query, signal?: AbortSignal, deadline = this.deadline()): Promise<Page<T>> {
-    const given = Object.entries<Query[string]>({ level: 'linearizable', limit: PAGE_ENTRIES, ...query }).filter(([, value]) => value !== undefined);
+    const given = Object.entries<Query[string]>({ level: 'linearizable', limit: PAGE_ENTRIES, ...query })
+      .flatMap(([name, values]) => [values ?? []].flat().map((value): [string, string] => [name, String(value)]));
     const waitMs = Number(query.waitMs ?? 0);
     const answer = await this.nodes.call<Ends & { entries: Stored[] }>({
-      path: pathOf(streams) + given.map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`).join('&'),
+      path: pathOf(streams) + new URLSearchParams(given).toString(),
       deadline: deadline + waitMs,
       headers: logId ? { 'Log-Id': logId } : {},
       waitMs,

@@ -11,4 +11,4 @@ export {
   UnavailableError,
 } from './errors.js';
 export { Log } from './log.js';
-export type { AppendOptions, Appended, CallOptions, ConsumeOptions, FollowOptions, LogOptions, NewestOptions, ReadOptions } from './options.js';
+export type { AppendOptions, Appended, CallOptions, ConsumeOptions, Filter, FollowOptions, LogOptions, NewestOptions, ReadOptions } from './options.js';

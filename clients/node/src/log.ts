@@ -1,4 +1,4 @@
-import { Calls, PAGE_ENTRIES, POLL_MS, requireStream, type Page } from './calls.js';
+import { Calls, PAGE_ENTRIES, POLL_MS, requireStream, selected, type Page, type Query } from './calls.js';
 import { Consumer } from './consumer.js';
 import type { Delivery, Entry } from './entry.js';
 import { ConflictError, ErasedError, HopelessError, TrimmedError, UnavailableError } from './errors.js';
@@ -46,20 +46,22 @@ export class Log {
     yield* page.entries;
     for (let from = -1; from < page.next && page.next < end; ) {
       from = page.next;
-      page = await this.#calls.page(streams, page.logId, { from, until: options.until?.toISOString(), ...shown(options.erasures) }, options.signal);
+      page = await this.#calls.page(streams, page.logId, { from, until: options.until?.toISOString(), ...shown(options) }, options.signal);
       yield* page.entries;
     }
   }
 
-  #firstPage<T>(streams: string | undefined, { start = 0, since, until, logId = '', erasures, signal }: ReadOptions): Promise<Page<T>> {
+  #firstPage<T>(streams: string | undefined, options: ReadOptions): Promise<Page<T>> {
+    const { start = 0, since, until, logId = '', signal } = options;
     const from = start === 'oldest' ? undefined : start;
-    return this.#calls.page(streams, logId, { from, since: since?.toISOString(), until: until?.toISOString(), ...shown(erasures) }, signal);
+    return this.#calls.page(streams, logId, { from, since: since?.toISOString(), until: until?.toISOString(), ...shown(options) }, signal);
   }
 
   /** Yields entries, the newest first. */
-  async *readNewest<T = unknown>(streams?: string, { limit = Infinity, start, until, signal }: NewestOptions = {}): AsyncGenerator<Entry<T>, void> {
+  async *readNewest<T = unknown>(streams?: string, options: NewestOptions = {}): AsyncGenerator<Entry<T>, void> {
+    const { limit = Infinity, start, until, signal } = options;
     for (let left = limit, from = start, logId = ''; left > 0; ) {
-      const query = { order: 'newest', from, until: until?.toISOString(), limit: Math.min(left, PAGE_ENTRIES), erased: 'show' };
+      const query = { order: 'newest', from, until: until?.toISOString(), limit: Math.min(left, PAGE_ENTRIES), erased: 'show', ...selected(options) };
       const page: Page<T> = await this.#calls.page(streams, logId, query, signal);
       yield* page.entries;
       left -= page.entries.length;
@@ -77,7 +79,7 @@ export class Log {
     while (!isStopped()) {
       try {
         page = await (page
-          ? this.#calls.page<T>(streams, page.logId, { from: page.next, waitMs: POLL_MS, ...shown(options.erasures) }, options.signal, this.#calls.deadline(10_000))
+          ? this.#calls.page<T>(streams, page.logId, { from: page.next, waitMs: POLL_MS, ...shown(options) }, options.signal, this.#calls.deadline(10_000))
           : this.#firstPage<T>(streams, options));
       } catch (error) {
         if (isStopped()) return;
@@ -147,6 +149,6 @@ export class Log {
   }
 }
 
-function shown(erasures = false): { erased: string; erasures: string | undefined } {
-  return { erased: 'show', erasures: erasures ? 'show' : undefined };
+function shown(options: FollowOptions): Query {
+  return { erased: 'show', erasures: options.erasures ? 'show' : undefined, ...selected(options) };
 }

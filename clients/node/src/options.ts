@@ -32,7 +32,19 @@ export interface Appended {
   logId: string;
 }
 
-export interface FollowOptions {
+/** The node selects the entries for which all conditions hold. It leaves erased entries out. */
+export interface Filter {
+  /** Values in the JSON of a message, by their paths, such as `{ 'customer.id': 17 }`. Each is compared as its text. */
+  where?: Record<string, string | number | bigint | boolean>;
+  /** Texts in the message, also where JSON has escaped them. */
+  contains?: string | readonly string[];
+  /** The name in the writer's token. */
+  by?: string;
+  /** For `where` and `contains`. */
+  ignoreCase?: boolean;
+}
+
+export interface FollowOptions extends Filter {
   /** The first offset; 0 by default. `'oldest'` accepts that earlier entries are trimmed. */
   start?: number | 'oldest' | 'end';
   since?: Date;
@@ -47,7 +59,7 @@ export interface ReadOptions extends FollowOptions {
   until?: Date;
 }
 
-export interface NewestOptions {
+export interface NewestOptions extends Filter {
   limit?: number;
   /** The highest offset; by default the end of the log. */
   start?: number;

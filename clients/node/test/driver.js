@@ -24,14 +24,15 @@ async function consume(log, streams, count, { attempts, pause_after: pauseAfter,
   return seen.join(' ');
 }
 
+const selected = ({ path, value, contains, case: anyCase }) => ({ where: path && { [path]: value }, contains, ignoreCase: !!anyCase });
 const ok = () => 'ok';
 const calls = {
   append: (log, stream, [value], { key, expect }) => log.append(stream, value, { key, expect: expect && { [stream]: null } }).then(ok),
   'append-all': (log, stream, [value, other, second]) => log.appendAll({ [stream]: [value], [other]: [second] }).then(ok),
   decide: (log, stream) => log.decide(stream, (entries) => [`saw-${entries.length}`]).then(ok),
-  read: (log, stream, _, options) => messages(log.read(stream, { logId: options.log })),
-  newest: (log, stream, [limit]) => messages(log.readNewest(stream, { limit: Number(limit) })),
-  follow: (log, stream, [count]) => messages(log.follow(stream), Number(count)),
+  read: (log, stream, _, options) => messages(log.read(stream, { logId: options.log, ...selected(options) })),
+  newest: (log, stream, [limit], options) => messages(log.readNewest(stream, { limit: Number(limit), ...selected(options) })),
+  follow: (log, stream, [count], options) => messages(log.follow(stream, selected(options)), Number(count)),
   consume: (log, stream, [count], options) => consume(log, stream, Number(count), options),
 };
 

@@ -47,6 +47,8 @@ async def consume(log, streams, count, options):
 
 
 async def call(log, name, stream, words, options):
+    where = {options["path"]: options["value"]} if "path" in options else None
+    selected = {"where": where, "contains": options.get("contains"), "ignore_case": "case" in options}
     if name == "append":
         await done(log.append(stream, words[0], key=options.get("key"), expect={stream: None} if "expect" in options else None))
     elif name == "append-all":
@@ -54,11 +56,11 @@ async def call(log, name, stream, words, options):
     elif name == "decide":
         await done(log.decide(stream, lambda entries: [f"saw-{len(entries)}"]))
     elif name == "read":
-        return await messages(log.read(stream, log_id=options.get("log", "")))
+        return await messages(log.read(stream, log_id=options.get("log", ""), **selected))
     elif name == "newest":
-        return await messages(log.read_newest(stream, int(words[0])))
+        return await messages(log.read_newest(stream, int(words[0]), **selected))
     elif name == "follow":
-        return await messages(log.follow(stream), int(words[0]))
+        return await messages(log.follow(stream, **selected), int(words[0]))
     else:
         return await consume(log, stream, int(words[0]), options)
     return "ok"

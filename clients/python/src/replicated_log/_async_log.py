@@ -11,7 +11,7 @@ from typing import Any, Literal, cast
 import httpx
 
 from . import _settings
-from ._calls import Calls, Start, WriteConcern
+from ._calls import Calls, Start, Where, WriteConcern, filter_of
 from ._consumer import Consumer, Options
 from ._nodes import Nodes
 from ._steps import Call, Emit, Pause, Send, Step, Steps, Stopped, T
@@ -78,19 +78,37 @@ class AsyncLog:
         since: datetime | None = None,
         until: datetime | None = None,
         log_id: str = "",
+        where: Where | None = None,
+        contains: str | Sequence[str] | None = None,
+        by: str | None = None,
+        ignore_case: bool = False,
     ) -> AsyncIterator[Entry]:
         """Yields the entries of a stream, of a prefix like "order-*", or of the whole log, up to the present end.
 
         Raises TrimmedError if entries from `start` on are trimmed; "oldest" accepts that. To continue later, pass the last
         entry's `offset + 1` and its `log_id`. An erased entry keeps its place, and its `data` raises ErasedError.
+
+        The node can select entries: by values in their JSON, as in `where={"customer.id": 17}`, by texts that they contain, or
+        by their writer. Such a filter leaves erased entries out.
         """
-        return self._entries(self._calls.read(streams, start, since, until, log_id))
+        selected = filter_of(where, contains, by, ignore_case)
+        return self._entries(self._calls.read(streams, selected, start, since, until, log_id))
 
     def read_newest(
-        self, streams: str | None = None, limit: int | None = None, *, start: int | None = None, until: datetime | None = None
+        self,
+        streams: str | None = None,
+        limit: int | None = None,
+        *,
+        start: int | None = None,
+        until: datetime | None = None,
+        where: Where | None = None,
+        contains: str | Sequence[str] | None = None,
+        by: str | None = None,
+        ignore_case: bool = False,
     ) -> AsyncIterator[Entry]:
         """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time."""
-        return self._entries(self._calls.read_newest(streams, limit, start, until))
+        selected = filter_of(where, contains, by, ignore_case)
+        return self._entries(self._calls.read_newest(streams, selected, limit, start, until))
 
     def follow(
         self,
@@ -100,13 +118,18 @@ class AsyncLog:
         since: datetime | None = None,
         log_id: str = "",
         erasures: bool = False,
+        where: Where | None = None,
+        contains: str | Sequence[str] | None = None,
+        by: str | None = None,
+        ignore_case: bool = False,
         stop: asyncio.Event | None = None,
     ) -> AsyncIterator[Entry]:
         """As `read`, and then yields each new entry until `stop` is set. It waits through outages of the log.
 
         With `erasures`, the erasures that select these streams come in order with the entries.
         """
-        steps = self._calls.follow(streams, start, since, log_id, erasures, self._is_stopped(stop))
+        selected = filter_of(where, contains, by, ignore_case)
+        steps = self._calls.follow(streams, selected, start, since, log_id, erasures, self._is_stopped(stop))
         return self._entries(steps, self._is_stopped(stop))
 
     async def decide(

@@ -5,7 +5,7 @@ import random
 import re
 import time
 import uuid
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any, Literal, TypeAlias
@@ -17,6 +17,8 @@ from ._types import Appended, ConflictError, Entry, ErasedError, TrimmedError, U
 
 Start: TypeAlias = int | Literal["oldest", "end"]
 WriteConcern: TypeAlias = int | Literal["majority", "all"]
+Where: TypeAlias = Mapping[str, str | int | float | bool]
+Query: TypeAlias = Mapping[str, object]
 
 PAGE_ENTRIES = 1_000
 POLL_MS = 1_000
@@ -63,10 +65,22 @@ def _messages(values: Iterable[object]) -> list[str]:
     return [text_of(value) for value in values]
 
 
+def filter_of(where: Where | None, contains: str | Sequence[str] | None, by: str | None, ignore_case: bool) -> Query:
+    """The parameters of a read. The node checks them."""
+    if not all(isinstance(value, (str, int, float)) for value in (where or {}).values()):
+        raise TypeError('Each value of `where` must be a str, a number or a bool, as in {"customer.id": 17}')
+    conditions = [f"{path}={text_of(value)}" for path, value in (where or {}).items()]
+    return {"where": conditions, "contains": contains, "by": by, "case": "ignore" if ignore_case else None}
+
+
 def _time(moment: datetime | None) -> str | None:
     if moment is not None and moment.utcoffset() is None:
         raise ValueError("A time needs its zone, as in datetime.now(timezone.utc)")
     return None if moment is None else moment.astimezone(timezone.utc).isoformat()
+
+
+def _beginning(start: Start, since: datetime | None) -> Query:
+    return {"from": None if start == "oldest" else start, "since": _time(since)}
 
 
 class Calls:
@@ -119,7 +133,7 @@ class Calls:
         self,
         streams: str | None,
         log_id: str,
-        query: Mapping[str, object],
+        query: Query,
         deadline: float | None = None,
         is_stopped: Callable[[], bool] = bool,
     ) -> Steps[Page]:
@@ -127,7 +141,7 @@ class Calls:
         given = {name: value for name, value in query.items() if value is not None}
         wait = int(str(given.get("waitMs", 0))) / 1000
         answer = yield from self.nodes.call(
-            path_of(streams) + urlencode({"level": "linearizable", "limit": PAGE_ENTRIES, **given}),
+            path_of(streams) + urlencode({"level": "linearizable", "limit": PAGE_ENTRIES, **given}, doseq=True),
             (self.deadline() if deadline is None else deadline) + wait,
             headers={"Log-Id": log_id} if log_id else {},
             wait=wait,
@@ -143,36 +157,29 @@ class Calls:
         ]
         return Page(entries, answer.body["next"], log_id, answer.body)
 
-    def _first_page(
-        self,
-        streams: str | None,
-        start: Start,
-        since: datetime | None,
-        until: datetime | None,
-        log_id: str,
-        erasures: str | None = None,
-    ) -> Steps[Page]:
-        query = {"from": None if start == "oldest" else start, "since": _time(since), "until": _time(until), "erased": "show"}
-        return (yield from self.page(streams, log_id, {**query, "erasures": erasures}))
-
-    def read(self, streams: str | None, start: Start, since: datetime | None, until: datetime | None, log_id: str) -> Steps[None]:
+    def read(
+        self, streams: str | None, selected: Query, start: Start, since: datetime | None, until: datetime | None, log_id: str
+    ) -> Steps[None]:
         """Ends where the log ended at the first page, so that writers cannot keep the read from ending."""
-        page = yield from self._first_page(streams, start, since, until, log_id)
+        query = {**selected, "until": _time(until), "erased": "show"}
+        page = yield from self.page(streams, log_id, {**query, **_beginning(start, since)})
         end = page.body["committed"]
         yield Emit(page.entries)
         while page.next < end:
             before = page.next
-            page = yield from self.page(streams, page.log_id, {"from": before, "until": _time(until), "erased": "show"})
+            page = yield from self.page(streams, page.log_id, {**query, "from": before})
             if page.next <= before:
                 return
             yield Emit(page.entries)
 
-    def read_newest(self, streams: str | None, limit: int | None, start: int | None, until: datetime | None) -> Steps[None]:
+    def read_newest(
+        self, streams: str | None, selected: Query, limit: int | None, start: int | None, until: datetime | None
+    ) -> Steps[None]:
+        query = {**selected, "order": "newest", "until": _time(until), "erased": "show"}
         left = float("inf") if limit is None else limit
         log_id = ""
         while left > 0:
-            query = {"order": "newest", "from": start, "until": _time(until), "limit": min(left, PAGE_ENTRIES), "erased": "show"}
-            page = yield from self.page(streams, log_id, query)
+            page = yield from self.page(streams, log_id, {**query, "from": start, "limit": min(left, PAGE_ENTRIES)})
             yield Emit(page.entries)
             left -= len(page.entries)
             if page.body.get("trimmed") and left > 0:
@@ -184,6 +191,7 @@ class Calls:
     def follow(
         self,
         streams: str | None,
+        selected: Query,
         start: Start,
         since: datetime | None,
         log_id: str,
@@ -191,12 +199,12 @@ class Calls:
         is_stopped: Callable[[], bool],
     ) -> Steps[None]:
         """Only the first page has a deadline, so that a wrong URL is noticed."""
-        shown = "show" if erasures else None
-        page = yield from self._first_page(streams, start, since, None, log_id, shown)
+        shown = {**selected, "erased": "show", "erasures": "show" if erasures else None}
+        page = yield from self.page(streams, log_id, {**shown, **_beginning(start, since)})
         yield Emit(page.entries)
         warnings = Warnings(f"The follower of {streams or 'the log'}")
         while True:
-            query = {"from": page.next, "waitMs": POLL_MS, "erased": "show", "erasures": shown}
+            query = {**shown, "from": page.next, "waitMs": POLL_MS}
             try:
                 page = yield from self.page(streams, page.log_id, query, self.deadline(10), is_stopped)
             except HopelessError:

@@ -351,6 +351,16 @@ paths:
         - $ref: "#/components/parameters/prefix"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/limitBytes"
+        - $ref: "#/components/parameters/before"
+        - $ref: "#/components/parameters/where"
+        - $ref: "#/components/parameters/contains"
+        - $ref: "#/components/parameters/by"
+        - $ref: "#/components/parameters/case"
+        - $ref: "#/components/parameters/positions"
+        - $ref: "#/components/parameters/field"
+        - $ref: "#/components/parameters/zone"
+        - $ref: "#/components/parameters/decimal"
       responses:
         "200":
           description: The entries
@@ -374,6 +384,8 @@ paths:
                     committed: 18
           # Generators would make each page a page or a string.
           x-streamed-content:
+            text/csv:
+              schema: { type: string }
             application/x-ndjson:
               schema: { type: string }
               examples:
@@ -622,6 +634,16 @@ paths:
         - $ref: "#/components/parameters/lastEventId"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/limitBytes"
+        - $ref: "#/components/parameters/before"
+        - $ref: "#/components/parameters/where"
+        - $ref: "#/components/parameters/contains"
+        - $ref: "#/components/parameters/by"
+        - $ref: "#/components/parameters/case"
+        - $ref: "#/components/parameters/positions"
+        - $ref: "#/components/parameters/field"
+        - $ref: "#/components/parameters/zone"
+        - $ref: "#/components/parameters/decimal"
       responses:
         "200":
           description: The entries
@@ -645,6 +667,8 @@ paths:
                     committed: 5130
           # Generators would make each page a page or a string.
           x-streamed-content:
+            text/csv:
+              schema: { type: string }
             application/x-ndjson:
               schema: { type: string }
             text/event-stream:
@@ -1435,8 +1459,62 @@ components:
     as:
       name: as
       in: query
-      description: "json: a message that is a JSON object or array comes as data instead of message"
-      schema: { type: string, enum: [json] }
+      description: >-
+        json: a message that is a JSON object or array comes as data instead of message. csv: all entries up to the current end, as
+        text/csv for a spreadsheet; not for events, HEAD or order=newest
+      schema: { type: string, enum: [json, csv] }
+    limitBytes:
+      name: limitBytes
+      in: query
+      description: A page of JSON that goes forwards ends with the entry whose message reaches this total size
+      schema: { type: integer, format: int32, minimum: 1, maximum: 16777216 }
+    before:
+      name: before
+      in: query
+      description: Only entries below this offset; not for events, and not with waitMs
+      schema: { type: integer, format: int64, minimum: 0 }
+    where:
+      name: where
+      in: query
+      description: >-
+        Only entries whose JSON has a value at a path, such as type=refunded or customer.id=17. All conditions must hold. With a filter,
+        only committed entries count, and a page may be empty although more follows
+      schema: { type: array, maxItems: 16, items: { type: string } }
+    contains:
+      name: contains
+      in: query
+      description: Only entries whose message has each of these texts, also where JSON has escaped them
+      schema: { type: array, maxItems: 16, items: { type: string, minLength: 1 } }
+    by:
+      name: by
+      in: query
+      description: Only entries of this writer
+      schema: { type: string, minLength: 1 }
+    case:
+      name: case
+      in: query
+      description: "ignore: the values of where and the texts of contains match in capital and small letters"
+      schema: { type: string, enum: [ignore] }
+    positions:
+      name: positions
+      in: query
+      description: "hide: a filter that leaves out the streams consumer:NAME"
+      schema: { type: string, enum: [hide] }
+    field:
+      name: field
+      in: query
+      description: With as=csv, a column for each of these paths, in place of the message
+      schema: { type: array, maxItems: 100, items: { type: string } }
+    zone:
+      name: zone
+      in: query
+      description: With as=csv, the time zone of the column time, such as Europe/Berlin; UTC by default
+      schema: { type: string }
+    decimal:
+      name: decimal
+      in: query
+      description: "With as=csv, comma: numbers have a decimal comma, and semicolons separate the cells"
+      schema: { type: string, enum: [comma] }
     erased:
       name: erased
       in: query

@@ -64,6 +64,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("client", List.of());
         DEPENDENCIES.put("junit", List.of("client"));
         DEPENDENCIES.put("log", List.of());
+        DEPENDENCIES.put("search", List.of("log"));
         DEPENDENCIES.put("identity", List.of("log"));
         DEPENDENCIES.put("calls", List.of());
         DEPENDENCIES.put("backup", List.of("identity", "log", "calls"));
@@ -75,8 +76,8 @@ class ArchitectureTest {
         DEPENDENCIES.put("tls", List.of("settings"));
         DEPENDENCIES.put("rules", List.of("identity", "settings", "time"));
         DEPENDENCIES.put("access", List.of("rules", "runtime", "log", "settings", "time"));
-        DEPENDENCIES.put("reading", List.of("runtime", "log", "threads", "time"));
-        DEPENDENCIES.put("streams", List.of("reading", "log", "threads", "time"));
+        DEPENDENCIES.put("reading", List.of("search", "runtime", "log", "threads", "time"));
+        DEPENDENCIES.put("streams", List.of("search", "reading", "log", "threads", "time"));
         DEPENDENCIES.put("protocol", List.of("calls", "identity", "log", "tracing", "tls", "settings"));
         DEPENDENCIES.put("channel", List.of("protocol", "identity", "log", "tracing", "threads", "settings", "time"));
         DEPENDENCIES.put("heartbeat", List.of("protocol", "identity", "runtime", "tracing", "settings", "time"));
@@ -179,6 +180,7 @@ class ArchitectureTest {
         DEPENDENCIES.put(
                 "api",
                 List.of(
+                        "search",
                         "rules",
                         NODE,
                         "channel",

@@ -15,5 +15,8 @@ public @interface Reads {
 
     String[] query() default {};
 
+    /** Query parameters that may be repeated. */
+    String[] lists() default {};
+
     String[] headers() default {};
 }

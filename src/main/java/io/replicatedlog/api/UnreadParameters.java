@@ -75,12 +75,17 @@ public class UnreadParameters implements ContainerRequestFilter {
                         "this request accepts " + (known.isEmpty() ? "no parameters" : String.join(", ", known))
                                 + "; JSON members belong in the body, such as {\"message\":\"hello\",\"w\":3}");
             }
-            if (known.contains(name) && values.size() > 1) {
+            if (known.contains(name) && values.size() > 1 && !lists(method).contains(name)) {
                 throw new BadRequestProblem(
                         ProblemType.BAD_REQUEST,
                         "\"" + name + "\" is given " + values.size() + " times; send one value");
             }
         });
+    }
+
+    private static List<String> lists(Method method) {
+        Reads reads = method.getAnnotation(Reads.class);
+        return reads == null ? List.of() : List.of(reads.lists());
     }
 
     /** The parameters of a resource method, and those of the format of the request's body. */
@@ -119,7 +124,9 @@ public class UnreadParameters implements ContainerRequestFilter {
                         Stream.of(method.getParameters())
                                 .flatMap(parameter -> Stream.ofNullable(parameter.getAnnotation(QueryParam.class)))
                                 .map(QueryParam::value),
-                        Stream.ofNullable(method.getAnnotation(Reads.class)).flatMap(reads -> Stream.of(reads.query())))
+                        Stream.ofNullable(method.getAnnotation(Reads.class))
+                                .flatMap(reads -> Stream.of(reads.query(), reads.lists()))
+                                .flatMap(Stream::of))
                 .collect(toCollection(TreeSet::new));
         if (method.getDeclaringClass().isAnnotationPresent(LogIds.Checked.class)) {
             known.add(LogIds.PARAMETER);

@@ -22,14 +22,14 @@ public interface EntrySource {
     }
 
     /**
-     * The entries from an offset on. The page may end before it reaches a limit, unless the source is one stream.
+     * The entries from an offset on. The page may end before it reaches a limit, unless the source is a whole stream.
      *
      * @param enoughBytes the page ends with the entry that reaches this total size of messages
      * @throws io.replicatedlog.log.TrimmedException if entries of this source from {@code from} on were trimmed
      */
     Page page(long from, int most, long enoughBytes);
 
-    /** Adds entries to a page that goes backwards. The page may stay short of its limits, unless the source is one stream. */
+    /** Adds entries to a page that goes backwards. The page may stay short of its limits, unless the source is a whole stream. */
     void fill(NewestFirst page);
 
     /** The same source, whose pages have the erased entries, as those of the whole log do. */

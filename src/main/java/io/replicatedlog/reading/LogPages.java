@@ -10,6 +10,12 @@ public final class LogPages {
     public static final int PAGE_ENTRIES = 1_000;
     public static final int PAGE_BYTES = 256 * 1024;
 
+    /** A page that selects entries ends after this many bytes of records were examined, also if it is empty. */
+    public static final long MAX_EXAMINED_BYTES = 32L << 20;
+
+    /** A record that is found through the index counts as at least this many examined bytes, because it needs a read of its own. */
+    public static final int LOOKUP_BYTES = 2_048;
+
     private LogPages() {}
 
     /**

@@ -132,7 +132,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
             long end = source.end();
             Page page = request.from() == ReadRequest.NEWEST
                     ? source.newest()
-                    : source.page(from, most, ReadRequest.PAGE_BYTES);
+                    : source.page(from, most, request.pageBytes());
             boolean isEmpty = page.entries().isEmpty();
             return new Found(
                     page,
@@ -149,7 +149,7 @@ public record LogReads(Log log, CommittedOffset committed, ReplacedLogDetector r
 
     private Excerpt excerpt(EntrySource source, ReadRequest request, Found found) {
         long until = until(source, request, found);
-        long enoughBytes = request.isPage() ? ReadRequest.PAGE_BYTES : Long.MAX_VALUE;
+        long enoughBytes = request.isPage() ? request.pageBytes() : Long.MAX_VALUE;
         long shownEnd = source.hasGaps() ? until : found.end();
         Page first = found.page();
         boolean lacksErased = first.lacksErased() || first.next() < until && source.lacksErased(first.next());

@@ -3,6 +3,7 @@ package io.replicatedlog.reading;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.TrimmedException;
+import io.replicatedlog.search.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -12,9 +13,6 @@ import java.util.function.Predicate;
  */
 public final class NewestFirst {
 
-    /** A page ends after this many bytes of records were examined, also if it is empty. */
-    private static final long MAX_EXAMINED_BYTES = 32L << 20;
-
     private final long lowest;
     private final long most;
     private final List<Entry> entries = new ArrayList<>();
@@ -23,6 +21,7 @@ public final class NewestFirst {
     private long before;
 
     private long bytes;
+    private long examinedBytes;
     private boolean lacksErased;
     private boolean isTrimmed;
 
@@ -52,7 +51,8 @@ public final class NewestFirst {
 
     /** The number of entries that the page still takes. */
     public int room() {
-        return hasMore() && bytes < ReadRequest.PAGE_BYTES ? (int) (most - entries.size()) : 0;
+        boolean isFull = bytes >= ReadRequest.PAGE_BYTES || examinedBytes >= LogPages.MAX_EXAMINED_BYTES;
+        return hasMore() && !isFull ? (int) (most - entries.size()) : 0;
     }
 
     public boolean lacksErased() {
@@ -64,15 +64,25 @@ public final class NewestFirst {
         return isTrimmed;
     }
 
-    /** Takes the next older entry of the source. */
-    public void add(Records records, long offset, boolean showsErased) {
+    /** Takes the next older entry of the source, which an index has named. */
+    public void add(Records records, long offset, boolean showsErased, EntryFilter filter) {
+        if (!take(records, offset, showsErased, filter)) {
+            examinedBytes += Math.max(LogPages.LOOKUP_BYTES, records.sizeAt(offset));
+        }
+    }
+
+    /** @return false if the filter has left the entry out */
+    private boolean take(Records records, long offset, boolean showsErased, EntryFilter filter) {
         before = offset;
-        if (records.kindAt(offset) == Entry.Kind.ERASED && !showsErased) {
+        if (records.isErasedAt(offset) && !showsErased) {
             lacksErased = true;
-        } else {
+        } else if (filter.matches(records, offset)) {
             entries.add(records.entryAt(offset));
             bytes += records.messageSizeAt(offset);
+        } else {
+            return false;
         }
+        return true;
     }
 
     /** Notes that the source has no older entry. */
@@ -86,9 +96,9 @@ public final class NewestFirst {
      *
      * @param isOurs tests the name of a stream, or {@code null}
      */
-    public void scan(ShownRecords shown, ReadLevel level, Predicate<String> isOurs, boolean showsErased) {
-        long examined = 0;
-        for (int count = Math.min(room(), LogPages.PAGE_ENTRIES); room() > 0 && examined < MAX_EXAMINED_BYTES; ) {
+    public void scan(
+            ShownRecords shown, ReadLevel level, Predicate<String> isOurs, boolean showsErased, EntryFilter filter) {
+        for (int count = Math.min(room(), LogPages.PAGE_ENTRIES); room() > 0; ) {
             long start = shown.log().start();
             if (before <= start) {
                 end(true);
@@ -110,10 +120,10 @@ public final class NewestFirst {
             while (before > records.first() && room() > 0) {
                 before--;
                 if (isOurs.test(records.streamAt(before))) {
-                    add(records, before, showsErased);
+                    take(records, before, showsErased, filter);
                 }
             }
-            examined += records.sizeInBytes();
+            examinedBytes += records.sizeInBytes();
             count = Math.min(2 * count, LogPages.PAGE_ENTRIES);
         }
     }

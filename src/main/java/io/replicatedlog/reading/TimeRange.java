@@ -10,10 +10,15 @@ import io.replicatedlog.log.TrimmedException;
  *
  * @param sinceMs the earliest timestamp
  * @param untilMs all timestamps are below it
+ * @param before all offsets are below it
  */
-public record TimeRange(long sinceMs, long untilMs) {
+public record TimeRange(long sinceMs, long untilMs, long before) {
 
     public static final TimeRange ALL = new TimeRange(Long.MIN_VALUE, Long.MAX_VALUE);
+
+    public TimeRange(long sinceMs, long untilMs) {
+        this(sinceMs, untilMs, Long.MAX_VALUE);
+    }
 
     /**
      * Raises the offset of a read to the start of this range.
@@ -28,7 +33,7 @@ public record TimeRange(long sinceMs, long untilMs) {
 
     /** The offset at which this range ends; the highest number if it has no end. */
     public long until(Log log, long end) {
-        return untilMs == Long.MAX_VALUE ? Long.MAX_VALUE : firstAtOrAfter(log, untilMs, end);
+        return untilMs == Long.MAX_VALUE ? before : Math.min(before, firstAtOrAfter(log, untilMs, end));
     }
 
     private static long firstAtOrAfter(Log log, long timeMs, long end) {

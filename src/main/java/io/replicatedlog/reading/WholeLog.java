@@ -2,6 +2,7 @@ package io.replicatedlog.reading;
 
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.search.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,7 +28,7 @@ public record WholeLog(ShownRecords shown, ReadLevel level) implements EntrySour
 
     @Override
     public void fill(NewestFirst page) {
-        page.scan(shown, level, any -> true, true);
+        page.scan(shown, level, any -> true, true, EntryFilter.NONE);
     }
 
     @Override

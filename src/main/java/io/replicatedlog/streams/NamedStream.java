@@ -12,19 +12,26 @@ import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.search.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The committed entries that carry one name.
+ * The committed entries that carry one name, and match a filter.
  *
  * @param extendIndex extends the index on another thread. A commit runs it through {@link WaitingReaders#moved}; the index
  *     then calls {@link WaitingReaders#reached} for each stream with a new entry
  */
 record NamedStream(
-        String name, Log log, ShownRecords shown, StreamIndex index, Runnable extendIndex, boolean showsErased)
+        String name,
+        Log log,
+        ShownRecords shown,
+        StreamIndex index,
+        Runnable extendIndex,
+        boolean showsErased,
+        EntryFilter filter)
         implements EntrySource {
 
     /** Up to this many entries of a stream share a read, if each is at most this many offsets behind the one before. */
@@ -41,8 +48,9 @@ record NamedStream(
         long next = Math.max(from, start);
         long[] offsets;
         Records read = null;
+        long examined = 0;
         do {
-            offsets = between(next, end, most - entries.size());
+            offsets = between(next, end, filter.isEmpty() ? most - entries.size() : LogPages.PAGE_ENTRIES);
             if (log.start() > start) {
                 requireKept(from); // entries that were trimmed meanwhile may be missing
             }
@@ -60,13 +68,17 @@ record NamedStream(
                     lacksErased = true;
                     continue;
                 }
-                entries.add(read.entryAt(offset));
-                bytes += read.messageSizeAt(offset);
-                if (bytes >= enoughBytes || entries.size() == most) {
+                if (filter.matches(read, offset)) {
+                    entries.add(read.entryAt(offset));
+                    bytes += read.messageSizeAt(offset);
+                } else {
+                    examined += Math.max(LogPages.LOOKUP_BYTES, read.sizeAt(offset));
+                }
+                if (bytes >= enoughBytes || entries.size() == most || examined >= LogPages.MAX_EXAMINED_BYTES) {
                     return new Page(entries, next, bytes, lacksErased);
                 }
             }
-        } while (lacksErased && offsets.length > 0);
+        } while ((lacksErased || !filter.isEmpty()) && offsets.length > 0);
         return new Page(entries, Math.max(from, end), bytes, lacksErased);
     }
 
@@ -107,22 +119,26 @@ record NamedStream(
             if (one.isEmpty()) {
                 throw new EntriesReplacedException(offset);
             }
-            page.add(one, offset, showsErased);
+            page.add(one, offset, showsErased, filter);
             return true;
         } catch (TrimmedException e) {
             return false;
         }
     }
 
+    /** A search leaves erased entries out all the same, and says so. */
     @Override
     public EntrySource withErased() {
-        return new NamedStream(name, log, shown, index, extendIndex, true);
+        return new NamedStream(name, log, shown, index, extendIndex, !filter.isSearch(), filter);
     }
 
     @Override
     public EntrySource withErasures() {
         return new WithErasures(
-                this, name, shown, Optional.of(new NamedStream(Erasure.STREAM, log, shown, index, extendIndex, false)));
+                this,
+                name,
+                shown,
+                Optional.of(new NamedStream(Erasure.STREAM, log, shown, index, extendIndex, false, EntryFilter.NONE)));
     }
 
     @Override
@@ -198,6 +214,9 @@ record NamedStream(
         long known = Math.max(from, Math.min(end, index.catchUp()));
         if (count > known - from) {
             return known;
+        }
+        if (!filter.isEmpty()) {
+            return EntrySource.super.endAfter(from, count, known);
         }
         long next = from;
         for (long left = count; left > 0; ) {

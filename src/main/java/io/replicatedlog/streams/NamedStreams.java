@@ -9,6 +9,7 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.reading.WaitingReaders;
+import io.replicatedlog.search.EntryFilter;
 import io.replicatedlog.threads.WakeableTask;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Progress;
@@ -163,12 +164,25 @@ public final class NamedStreams {
 
     /** One stream, to read or follow it. An unknown stream is empty. */
     public EntrySource named(String name) {
-        return new NamedStream(name, log, source.shown(), index, extendIndex, false);
+        return named(name, EntryFilter.NONE);
+    }
+
+    public EntrySource named(String name, EntryFilter filter) {
+        return new NamedStream(name, log, source.shown(), index, extendIndex, false, filter);
     }
 
     /** All streams whose names start with a prefix, to read or follow them. */
     public EntrySource withPrefix(String prefix) {
-        return new StreamsWithPrefix(prefix, source.shown(), false);
+        return withPrefix(prefix, EntryFilter.NONE);
+    }
+
+    public EntrySource withPrefix(String prefix, EntryFilter filter) {
+        return new ScannedLog(Optional.of(prefix), filter, source.shown(), false, false);
+    }
+
+    /** The committed entries of the whole log that match a filter. */
+    public EntrySource matching(EntryFilter filter) {
+        return new ScannedLog(Optional.empty(), filter, source.shown(), false, false).withErased();
     }
 
     /** Lists streams with entries, in the order of their names, after the name {@code after}. */

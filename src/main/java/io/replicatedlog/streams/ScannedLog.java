@@ -8,16 +8,21 @@ import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
+import io.replicatedlog.search.EntryFilter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The committed entries of all streams whose names start with a prefix. Filters the log, and so needs no index. */
-record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased) implements EntrySource {
-
-    /** A page ends after this many bytes of records were examined, also if it is empty. */
-    static final long MAX_EXAMINED_BYTES = 32L << 20;
+/**
+ * The committed entries that have a prefix, or match a filter, or both. Examines the log, and so needs no index.
+ *
+ * @param prefix of the names of streams; empty for all entries, also those without a stream
+ * @param showsErasures whether erasures pass the filter; only without a prefix
+ */
+record ScannedLog(
+        Optional<String> prefix, EntryFilter filter, ShownRecords shown, boolean showsErased, boolean showsErasures)
+        implements EntrySource {
 
     @Override
     public Page page(long from, int most, long enoughBytes) {
@@ -27,17 +32,19 @@ record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased)
         long bytes = 0;
         long next = from;
         boolean lacksErased = false;
-        for (long examined = 0; examined < MAX_EXAMINED_BYTES; ) {
+        for (long examined = 0; examined < LogPages.MAX_EXAMINED_BYTES; ) {
             Records records = shown.page(next, end, ReadLevel.COMMITTED);
             if (records.isEmpty()) {
                 break;
             }
             for (; next < records.end(); next++) {
-                String name = records.streamAt(next);
-                boolean isOurs = name != null && name.startsWith(prefix);
-                if (isOurs && records.kindAt(next) == Entry.Kind.ERASED && !showsErased) {
+                if (prefix.isPresent() && !isOurs(records.streamAt(next))) {
+                    continue;
+                }
+                if (!showsErased && records.isErasedAt(next)) {
                     lacksErased = true;
-                } else if (isOurs) {
+                } else if (filter.matches(records, next)
+                        || showsErasures && records.kindAt(next) == Entry.Kind.ERASURE) {
                     entries.add(records.entryAt(next));
                     bytes += records.messageSizeAt(next);
                     if (entries.size() >= most || bytes >= enoughBytes) {
@@ -50,34 +57,42 @@ record StreamsWithPrefix(String prefix, ShownRecords shown, boolean showsErased)
         return new Page(entries, next, bytes, lacksErased);
     }
 
-    @Override
-    public void fill(NewestFirst page) {
-        page.scan(shown, ReadLevel.COMMITTED, name -> name != null && name.startsWith(prefix), showsErased);
+    /** @param name of a stream, or {@code null} */
+    private boolean isOurs(String name) {
+        return prefix.isEmpty() || name != null && name.startsWith(prefix.get());
     }
 
     @Override
+    public void fill(NewestFirst page) {
+        page.scan(shown, ReadLevel.COMMITTED, this::isOurs, showsErased, filter);
+    }
+
+    /** A search leaves erased entries out all the same, and says so. */
+    @Override
     public EntrySource withErased() {
-        return new StreamsWithPrefix(prefix, shown, true);
+        return new ScannedLog(prefix, filter, shown, !filter.isSearch(), showsErasures);
     }
 
     @Override
     public EntrySource withErasures() {
-        return new WithErasures(this, prefix + '*', shown, Optional.empty());
+        return prefix.isPresent()
+                ? new WithErasures(this, prefix.get() + '*', shown, Optional.empty())
+                : new ScannedLog(prefix, filter, shown, showsErased, true);
     }
 
     @Override
     public boolean lacksErased(long from) {
-        return !showsErased && shown.erasuresOf(from).anyMatch(this::maySelect);
+        return !showsErased
+                && shown.erasuresOf(from).anyMatch(erasure -> prefix.isEmpty() || maySelect(erasure, prefix.get()));
     }
 
-    private boolean maySelect(Erasure erasure) {
+    private boolean maySelect(Erasure erasure, String start) {
         if (!erasure.isOfOneEntry()) {
-            return erasure.streams().startsWith(prefix)
-                    || erasure.prefix().filter(prefix::startsWith).isPresent();
+            return erasure.streams().startsWith(start)
+                    || erasure.prefix().filter(start::startsWith).isPresent();
         }
         Records one = shown.log().read(erasure.before() - 1, 1, 1);
-        String name = one.isEmpty() ? null : one.streamAt(one.first());
-        return name != null && name.startsWith(prefix);
+        return !one.isEmpty() && isOurs(one.streamAt(one.first()));
     }
 
     @Override

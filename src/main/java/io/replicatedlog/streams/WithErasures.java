@@ -26,11 +26,12 @@ record WithErasures(EntrySource entries, String streams, ShownRecords shown, Opt
     public Page page(long from, int most, long enoughBytes) {
         Page page = entries.page(from, most, enoughBytes);
         NavigableMap<Long, Entry> merged = new TreeMap<>();
+        SelectedErasures selected = new SelectedErasures(streams, shown);
         for (long offset : shown.log().erasures(from, page.next())) {
             if (merged.size() > most) {
                 break;
             }
-            new SelectedErasures(streams, shown).at(offset).ifPresent(erasure -> merged.put(offset, erasure));
+            selected.at(offset).ifPresent(erasure -> merged.put(offset, erasure));
         }
         requireKept(from);
         if (merged.isEmpty()) {

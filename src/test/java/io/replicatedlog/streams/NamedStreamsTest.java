@@ -11,6 +11,7 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
+import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadRequest;
 import io.replicatedlog.reading.SampleReads;
 import io.replicatedlog.reading.TimeRange;
@@ -129,9 +130,9 @@ class NamedStreamsTest {
 
     @Test
     void shouldBoundTheWorkForAPageOfAPrefixButNotEndLinesEarly() throws IOException {
-        InMemoryLog large = new InMemoryLog(2 * StreamsWithPrefix.MAX_EXAMINED_BYTES);
+        InMemoryLog large = new InMemoryLog(2 * LogPages.MAX_EXAMINED_BYTES);
         SampleReads reads = new SampleReads(large);
-        while (large.sizeInBytes() < StreamsWithPrefix.MAX_EXAMINED_BYTES + (2 << 20)) {
+        while (large.sizeInBytes() < LogPages.MAX_EXAMINED_BYTES + (2 << 20)) {
             large.append(1, 0, new byte[0], List.of(new byte[1 << 20]));
         }
         reads.commit(1, "a1", "a2", "a3");

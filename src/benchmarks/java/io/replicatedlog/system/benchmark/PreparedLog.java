@@ -34,6 +34,12 @@ final class PreparedLog {
     static void write(LibertyNode node, URI primary, long entries, int messageBytes, LongFunction<String> streamAt)
             throws IOException {
         String message = "x".repeat(messageBytes);
+        write(node, primary, entries, streamAt, offset -> message);
+    }
+
+    static void write(
+            LibertyNode node, URI primary, long entries, LongFunction<String> streamAt, LongFunction<String> messageAt)
+            throws IOException {
         try (Disk disk = new DirectoryDisk(node.data());
                 SegmentedLog log = new SegmentedLog(disk, new SegmentedLog.Limits(128 * 1024 * 1024, 0))) {
             IdentityFile.open(disk, true, new UUID(2, 2))
@@ -51,7 +57,7 @@ final class PreparedLog {
                             "",
                             streamAt.apply(offset),
                             RecordFormat.UNKNOWN_PREVIOUS,
-                            message));
+                            messageAt.apply(offset)));
                 }
                 log.append(SampleRecords.records(some));
             }

@@ -1,11 +1,21 @@
 package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
+import static io.replicatedlog.api.read.ReadParameters.BEFORE;
+import static io.replicatedlog.api.read.ReadParameters.BY;
+import static io.replicatedlog.api.read.ReadParameters.CASE;
+import static io.replicatedlog.api.read.ReadParameters.CONTAINS;
+import static io.replicatedlog.api.read.ReadParameters.DECIMAL;
 import static io.replicatedlog.api.read.ReadParameters.ERASED;
 import static io.replicatedlog.api.read.ReadParameters.ERASURES;
+import static io.replicatedlog.api.read.ReadParameters.FIELD;
+import static io.replicatedlog.api.read.ReadParameters.LIMIT_BYTES;
 import static io.replicatedlog.api.read.ReadParameters.ORDER;
+import static io.replicatedlog.api.read.ReadParameters.POSITIONS;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
+import static io.replicatedlog.api.read.ReadParameters.WHERE;
+import static io.replicatedlog.api.read.ReadParameters.ZONE;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
@@ -24,6 +34,7 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.ReadLevel;
+import io.replicatedlog.search.EntryFilter;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -79,7 +90,27 @@ public class EntriesResource {
 
     @GET
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ERASURES, ORDER})
+    @Reads(
+            query = {
+                "from",
+                "limit",
+                "level",
+                "waitMs",
+                SINCE,
+                UNTIL,
+                BEFORE,
+                LIMIT_BYTES,
+                AS,
+                ERASED,
+                ERASURES,
+                ORDER,
+                BY,
+                CASE,
+                POSITIONS,
+                ZONE,
+                DECIMAL
+            },
+            lists = {WHERE, CONTAINS, FIELD})
     @LimitedRoles(Scope.READS_PREFIX)
     public void entries(
             @Context HttpServletRequest request,
@@ -88,8 +119,7 @@ public class EntriesResource {
             @Context HttpHeaders headers,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri);
-        answers.read(
-                request, suspended, given.shown(source(given.level(), prefix)), ReadFormat.accepted(headers), given);
+        answers.read(request, suspended, given.shown(source(given, prefix)), given.format(headers), given);
     }
 
     /** The headers of {@link #entries}. */
@@ -105,14 +135,16 @@ public class EntriesResource {
         answers.read(
                 request,
                 suspended,
-                given.shown(source(given.level(), prefix)),
+                given.shown(source(given, prefix)),
                 prefix == null ? ReadFormat.HEADERS : ReadFormat.PAGE,
                 given);
     }
 
     @GET
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @Reads(query = {"from", "level", SINCE, AS, ERASED, ERASURES})
+    @Reads(
+            query = {"from", "level", SINCE, AS, ERASED, ERASURES, BY, CASE, POSITIONS},
+            lists = {WHERE, CONTAINS})
     @LimitedRoles(Scope.READS_PREFIX)
     public void events(
             @Context HttpServletRequest request,
@@ -124,17 +156,22 @@ public class EntriesResource {
             throws IOException {
         ReadParameters given = ReadParameters.of(uri);
         given.refuseLinearizable();
-        EntrySource log = given.shown(source(given.level(), prefix));
+        EntrySource log = given.shown(source(given, prefix));
         streams.open(request, log, given.firstEvent(log, lastEventId, reconnected), given);
     }
 
-    /** The whole log, or the streams with a prefix. */
-    private EntrySource source(String level, String prefix) {
-        if (prefix == null) {
-            return node.wholeLog(Query.level(level));
+    /** The whole log, or the entries that a prefix and a filter select. */
+    private EntrySource source(ReadParameters given, String prefix) {
+        EntryFilter filter = given.filter();
+        if (prefix == null && filter.isEmpty()) {
+            return node.wholeLog(Query.level(given.level()));
         }
-        ReadParameters.requireCommitted(level, "a prefix is \"committed\", the default, or \"linearizable\"");
-        return node.streams().withPrefix(StreamNames.requirePrefix(prefix));
+        ReadParameters.requireCommitted(
+                given.level(),
+                (prefix == null ? "a filter" : "a prefix") + " is \"committed\", the default, or \"linearizable\"");
+        return prefix == null
+                ? node.streams().matching(filter)
+                : node.streams().withPrefix(StreamNames.requirePrefix(prefix), filter);
     }
 
     @GET

@@ -33,6 +33,9 @@ class EventStreams {
     @Inject
     private NodeThreads threads;
 
+    @Inject
+    private Searches searches;
+
     /**
      * Sends the entries of a source until the client's token expires or is revoked.
      *
@@ -48,8 +51,10 @@ class EventStreams {
                     ProblemType.UNAUTHORIZED, "The token has expired; follow the log with a new one");
         }
         boolean asJson = given.asJson();
-        Cursor cursor =
-                node.logReads().follow(source, given.times().from(node.storage().log(), from, source.end()));
+        EntrySource limited =
+                searches.limited(source, given, permit, () -> false); // the stream's heartbeats notice that
+        Cursor cursor = node.logReads()
+                .follow(limited, given.times().from(node.storage().log(), from, source.end()));
         Runnable unsubscribe = subscriptions.subscribe();
         boolean isOpen = false;
         try {

@@ -19,6 +19,7 @@ import jakarta.ws.rs.container.AsyncResponse;
 import jakarta.ws.rs.container.Suspended;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
 
 /** {@code GET /api/v1/messages}: the messages of the log, without offsets and timestamps. */
 @Path("/v1/messages")
@@ -38,11 +39,11 @@ public class MessagesResource {
             @Context HttpServletRequest request,
             @QueryParam("from") String from,
             @QueryParam("limit") String limit,
+            @Context UriInfo uri,
             @Suspended AsyncResponse suspended) {
         Query.number("from", from, 0, 0, Query.MAX_OFFSET); // only an offset, not "end"
         ReadFormat format = from == null && limit == null ? ReadFormat.MESSAGES : ReadFormat.MESSAGES_AND_NEXT;
-        ReadParameters given = new ReadParameters(from, limit, null, null, null, null, null, null, null, null);
-        answers.read(request, suspended, node.wholeLog(ReadLevel.LOCAL), format, given);
+        answers.read(request, suspended, node.wholeLog(ReadLevel.LOCAL), format, ReadParameters.of(uri));
     }
 
     /** The headers of the end of the log. The parameters are those of GET. */

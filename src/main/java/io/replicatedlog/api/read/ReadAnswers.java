@@ -12,9 +12,11 @@ import io.replicatedlog.http.Transfer;
 import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadRequest;
+import io.replicatedlog.reading.Search;
 import io.replicatedlog.reading.TimeRange;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
@@ -29,7 +31,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Answers readers on the threads that {@link NodeThreads#writeToReader} has for them. Thread-safe. */
@@ -54,6 +58,9 @@ class ReadAnswers {
     @Inject
     private WaitingClients clients;
 
+    @Inject
+    private Searches searches;
+
     /** Answers a read of any source. */
     void read(
             HttpServletRequest request,
@@ -61,19 +68,32 @@ class ReadAnswers {
             EntrySource source,
             ReadFormat format,
             ReadParameters given) {
-        if (given.isNewestFirst(format)) {
-            readNewest(request, suspended, source, given);
-            return;
+        AtomicBoolean hasLeft = new AtomicBoolean();
+        Client client = Client.of(request);
+        EntrySource limited = searches.limited(source, given, access.permit(request), hasLeft::get);
+        CompletionStage<?> written = given.isNewestFirst(format)
+                ? readNewest(request, suspended, limited, given)
+                : readForwards(request, suspended, limited, format, given);
+        if (limited instanceof Search) {
+            clients.watch(client, written, () -> hasLeft.set(true));
         }
+    }
+
+    private CompletionStage<?> readForwards(
+            HttpServletRequest request,
+            AsyncResponse suspended,
+            EntrySource source,
+            ReadFormat format,
+            ReadParameters given) {
         ReadRequest read = given.request(source, format, config.bounds().maxReadWaitMs(), access.permit(request));
         if (format != ReadFormat.HEADERS && !source.hasGaps()) {
             LogPages.requireReadable(node.storage().log());
         }
-        boolean asJson = given.asJson();
+        Function<Excerpt, Response> responses = format.responses(given);
         Client client = Client.of(request);
         Runnable checkLogId = LogIds.repeatedCheck(request);
         Consumer<CompletableFuture<Void>> watch = wait -> clients.watch(client, wait, () -> wait.complete(null));
-        answer(
+        return answer(
                 request,
                 suspended,
                 awaitLevel(given.level()),
@@ -81,18 +101,18 @@ class ReadAnswers {
                         .read(source, read, threads::writeToReader, watch)
                         .thenApply(excerpt -> {
                             checkLogId.run();
-                            return format.response(excerpt, asJson);
+                            return responses.apply(excerpt);
                         }));
     }
 
-    private void readNewest(
+    private CompletionStage<?> readNewest(
             HttpServletRequest request, AsyncResponse suspended, EntrySource source, ReadParameters given) {
         long from = given.newestFrom();
         long limit = given.newestLimit();
         TimeRange times = given.times();
         boolean asJson = given.asJson();
         Runnable checkLogId = LogIds.repeatedCheck(request);
-        answer(request, suspended, awaitLevel(given.level()), () -> {
+        return answer(request, suspended, awaitLevel(given.level()), () -> {
             NewestFirst page = node.logReads().readNewest(source, from, limit, times);
             checkLogId.run();
             return CompletableFuture.completedFuture(ReadFormat.response(page, source, node.logReads(), asJson));

@@ -9,6 +9,8 @@ import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
 import io.replicatedlog.reading.LogReads;
 import io.replicatedlog.reading.NewestFirst;
+import io.replicatedlog.search.Csv;
+import io.replicatedlog.search.EntryColumns;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
@@ -18,11 +20,13 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.util.function.Function;
 
 /** Writes what any source answers: as a response in one of these formats, or as {@link Events}. */
 enum ReadFormat {
     PAGE,
     LINES,
+    CSV,
     HEADERS,
     /** The messages alone. */
     MESSAGES,
@@ -55,11 +59,22 @@ enum ReadFormat {
         return response.header(END, end).tag(Long.toString(end)).build();
     }
 
-    Response response(Excerpt excerpt, boolean asJson) {
-        StreamingOutput body = out -> write(excerpt, asJson, out);
-        Response.ResponseBuilder response = this == HEADERS
-                ? Response.ok()
-                : Response.ok(body, this == LINES ? JsonBody.ND_JSON : MediaType.APPLICATION_JSON);
+    /** Checks the parameters of this format, before the read begins. */
+    Function<Excerpt, Response> responses(ReadParameters given) {
+        if (this == CSV) {
+            Csv csv = given.csv();
+            EntryColumns columns = given.columns();
+            return excerpt -> response(excerpt, out -> write(excerpt, columns, csv, out), "text/csv;charset=utf-8");
+        }
+        boolean asJson = given.asJson();
+        return excerpt -> response(
+                excerpt,
+                out -> write(excerpt, asJson, out),
+                this == LINES ? JsonBody.ND_JSON : MediaType.APPLICATION_JSON);
+    }
+
+    private Response response(Excerpt excerpt, StreamingOutput body, String type) {
+        Response.ResponseBuilder response = this == HEADERS ? Response.ok() : Response.ok(body, type);
         if (this == HEADERS || excerpt.source().hasGaps()) {
             response.header(START, excerpt.log().start());
         }
@@ -94,6 +109,13 @@ enum ReadFormat {
                 .header(TRIMMED, page.isTrimmed() ? true : null)
                 .header(ERASED, page.lacksErased() ? true : null)
                 .build();
+    }
+
+    private static void write(Excerpt excerpt, EntryColumns columns, Csv csv, OutputStream out) throws IOException {
+        Writer text = new BufferedWriter(new OutputStreamWriter(out, UTF_8));
+        text.append(Csv.BYTE_ORDER_MARK).append(csv.row(columns.headings())).append(Csv.LINE_END);
+        excerpt.read(entry -> text.append(csv.row(columns.cells(entry))).append(Csv.LINE_END));
+        text.flush();
     }
 
     private void write(Excerpt excerpt, boolean asJson, OutputStream out) throws IOException {

@@ -1,11 +1,21 @@
 package io.replicatedlog.api.read;
 
 import static io.replicatedlog.api.read.ReadParameters.AS;
+import static io.replicatedlog.api.read.ReadParameters.BEFORE;
+import static io.replicatedlog.api.read.ReadParameters.BY;
+import static io.replicatedlog.api.read.ReadParameters.CASE;
+import static io.replicatedlog.api.read.ReadParameters.CONTAINS;
+import static io.replicatedlog.api.read.ReadParameters.DECIMAL;
 import static io.replicatedlog.api.read.ReadParameters.ERASED;
 import static io.replicatedlog.api.read.ReadParameters.ERASURES;
+import static io.replicatedlog.api.read.ReadParameters.FIELD;
+import static io.replicatedlog.api.read.ReadParameters.LIMIT_BYTES;
 import static io.replicatedlog.api.read.ReadParameters.ORDER;
+import static io.replicatedlog.api.read.ReadParameters.POSITIONS;
 import static io.replicatedlog.api.read.ReadParameters.SINCE;
 import static io.replicatedlog.api.read.ReadParameters.UNTIL;
+import static io.replicatedlog.api.read.ReadParameters.WHERE;
+import static io.replicatedlog.api.read.ReadParameters.ZONE;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.replicatedlog.ReplicatedLogNode;
@@ -103,7 +113,27 @@ public class StreamsResource {
     @GET
     @Path("/{name}")
     @Produces({MediaType.APPLICATION_JSON, JsonBody.ND_JSON, MediaType.WILDCARD + ";qs=0.1"}) // last: never 406
-    @Reads(query = {"from", "limit", "level", "waitMs", SINCE, UNTIL, AS, ERASED, ERASURES, ORDER})
+    @Reads(
+            query = {
+                "from",
+                "limit",
+                "level",
+                "waitMs",
+                SINCE,
+                UNTIL,
+                BEFORE,
+                LIMIT_BYTES,
+                AS,
+                ERASED,
+                ERASURES,
+                ORDER,
+                BY,
+                CASE,
+                POSITIONS,
+                ZONE,
+                DECIMAL
+            },
+            lists = {WHERE, CONTAINS, FIELD})
     @LimitedRoles(Scope.READS_NAME)
     public void read(
             @Context HttpServletRequest request,
@@ -111,7 +141,7 @@ public class StreamsResource {
             @Context UriInfo uri,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri);
-        answers.read(request, suspended, given.shown(stream(name, given.level())), ReadFormat.accepted(headers), given);
+        answers.read(request, suspended, given.shown(stream(name, given)), given.format(headers), given);
     }
 
     /** The headers of {@link #read}. */
@@ -125,13 +155,15 @@ public class StreamsResource {
             @Context UriInfo uri,
             @Suspended AsyncResponse suspended) {
         ReadParameters given = ReadParameters.of(uri).fromEnd();
-        answers.read(request, suspended, given.shown(stream(name, given.level())), ReadFormat.PAGE, given);
+        answers.read(request, suspended, given.shown(stream(name, given)), ReadFormat.PAGE, given);
     }
 
     @GET
     @Path("/{name}")
     @Produces(MediaType.SERVER_SENT_EVENTS + ";qs=0.5") // below JSON, for clients that accept anything
-    @Reads(query = {"from", "level", SINCE, AS, ERASED, ERASURES})
+    @Reads(
+            query = {"from", "level", SINCE, AS, ERASED, ERASURES, BY, CASE, POSITIONS},
+            lists = {WHERE, CONTAINS})
     @LimitedRoles(Scope.READS_NAME)
     public void follow(
             @Context HttpServletRequest request,
@@ -142,14 +174,14 @@ public class StreamsResource {
             @Suspended AsyncResponse suspended) // unused: the stream writes to the servlet response
             throws IOException {
         ReadParameters given = ReadParameters.of(uri);
-        EntrySource stream = given.shown(stream(name, given.level()));
+        EntrySource stream = given.shown(stream(name, given));
         given.refuseLinearizable();
         events.open(request, stream, given.firstEvent(stream, lastEventId, reconnected), given);
     }
 
-    private EntrySource stream(String name, String level) {
+    private EntrySource stream(String name, ReadParameters given) {
         StreamNames.require(name);
-        ReadParameters.requireCommitted(level, "a stream is \"committed\", the default, or \"linearizable\"");
-        return node.streams().named(name);
+        ReadParameters.requireCommitted(given.level(), "a stream is \"committed\", the default, or \"linearizable\"");
+        return node.streams().named(name, given.filter());
     }
 }

@@ -19,9 +19,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Answers the reads and the backups of commands from a single node in this process, without the platform. */
 public final class ReadServer implements AutoCloseable {
@@ -80,22 +82,13 @@ public final class ReadServer implements AutoCloseable {
                     .write(out);
         } else {
             ReadParameters given = new ReadParameters(
-                    query.get("from"),
-                    query.get("limit"),
-                    null,
-                    null,
-                    null,
-                    null,
-                    null,
-                    query.get("erased"),
-                    query.get("erasures"),
-                    null);
+                    query.keySet().stream().collect(Collectors.toMap(name -> name, name -> List.of(query.get(name)))));
             EntrySource source = given.shown(source(node, path, query.get("prefix")));
             Excerpt excerpt = node.logReads()
                     .read(source, given.request(source, ReadFormat.PAGE, 0, Permit.OPEN), Runnable::run, wait -> {})
                     .toCompletableFuture()
                     .join();
-            ((StreamingOutput) ReadFormat.PAGE.response(excerpt, false).getEntity()).write(out);
+            ((StreamingOutput) ReadFormat.PAGE.responses(given).apply(excerpt).getEntity()).write(out);
         }
     }
 

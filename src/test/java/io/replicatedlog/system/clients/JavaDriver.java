@@ -61,11 +61,18 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                 yield OK;
             }
             case "decide" -> decide(log.stream(stream));
-            case "read" -> read(log.feed(stream).withErased());
-            case "newest" -> newest(log.feed(stream), Integer.parseInt(words.get(0)));
+            case "read" -> read(feed().withErased());
+            case "newest" -> newest(feed(), Integer.parseInt(words.get(0)));
             case "follow" -> follow(Integer.parseInt(words.get(0)));
             default -> consume(Integer.parseInt(words.get(0)));
         };
+    }
+
+    private Feed feed() {
+        Feed feed = log.feed(stream);
+        feed = options.containsKey("path") ? feed.where(options.get("path"), options.get("value")) : feed;
+        feed = options.containsKey("contains") ? feed.containing(options.get("contains")) : feed;
+        return options.containsKey("case") ? feed.ignoringCase() : feed;
     }
 
     private String append() {
@@ -121,7 +128,7 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
     private String follow(int count) {
         List<String> found = new ArrayList<>();
         CompletableFuture<String> result = new CompletableFuture<>();
-        log.feed(stream).follow(Bookmark.START, event -> {
+        feed().follow(Bookmark.START, event -> {
             if (event instanceof FeedEvent.Entry entry && found.add(entry.message()) && found.size() == count) {
                 result.complete(String.join(" ", found));
             }

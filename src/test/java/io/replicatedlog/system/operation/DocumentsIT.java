@@ -64,6 +64,7 @@ class DocumentsIT {
         "consume, 3",
         "events, 5",
         "evidence, 1",
+        "find, 3",
         "guarantees, 1",
         "monitoring, 1",
         "operations, 3",

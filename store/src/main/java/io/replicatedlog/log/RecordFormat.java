@@ -269,6 +269,26 @@ public final class RecordFormat {
                 writer == labelLength ? "" : new String(text, writer, labelLength - writer, UTF_8));
     }
 
+    /** The message of a verified record. */
+    static String message(ByteBuffer buffer, int position) {
+        return text(buffer, labelEnd(buffer, position), position + size(buffer, position));
+    }
+
+    /** The writer of a verified record; empty for none. */
+    static String writer(ByteBuffer buffer, int position) {
+        int end = labelEnd(buffer, position);
+        return text(buffer, Math.min(end, flagsAt(buffer, position) + 1), end);
+    }
+
+    private static String text(ByteBuffer buffer, int from, int until) {
+        if (buffer.hasArray()) {
+            return new String(buffer.array(), buffer.arrayOffset() + from, until - from, UTF_8);
+        }
+        byte[] text = new byte[until - from];
+        buffer.get(from, text);
+        return new String(text, UTF_8);
+    }
+
     /** The position of the separator that ends a field of a label; {@code end} if there is none. */
     private static int fieldEnd(ByteBuffer buffer, int from, int end) {
         for (int i = from; i < end; i++) {

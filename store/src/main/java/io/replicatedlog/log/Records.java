@@ -194,6 +194,16 @@ public final class Records implements Iterable<Entry> {
         return RecordFormat.stream(bytes, position(offset));
     }
 
+    /** The message of the entry at {@code offset}, which must be in this sequence. */
+    public String messageAt(long offset) {
+        return RecordFormat.message(bytes, position(offset));
+    }
+
+    /** As {@link Entry#writer}, for the entry at {@code offset}, which must be in this sequence. */
+    public String writerAt(long offset) {
+        return RecordFormat.writer(bytes, position(offset));
+    }
+
     /** The time of the entry at {@code offset}, which must be in this sequence. */
     public long timestampAt(long offset) {
         return RecordFormat.timestamp(bytes, position(offset));
@@ -202,6 +212,11 @@ public final class Records implements Iterable<Entry> {
     /** The kind of the entry at {@code offset}, which must be in this sequence. */
     public Entry.Kind kindAt(long offset) {
         return RecordFormat.kind(bytes, position(offset));
+    }
+
+    /** Returns whether the entry at {@code offset}, which must be in this sequence, is erased. Quicker than {@link #kindAt}. */
+    public boolean isErasedAt(long offset) {
+        return messageSizeAt(offset) == 0 && kindAt(offset) == Entry.Kind.ERASED;
     }
 
     /** As {@link Entry#previous}, for the entry at {@code offset}, which must be in this sequence. */

@@ -9,6 +9,9 @@ public final class StreamName {
     /** What a name may be, to complete a sentence. */
     public static final String ALLOWED = "1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or ..";
 
+    /** The start of the name of the stream in which a consumer stores its position. */
+    public static final String POSITIONS = "consumer:";
+
     /** The start of the name of the stream in which a consumer sets entries aside. */
     public static final String FAILED = "failed:";
 
@@ -16,7 +19,7 @@ public final class StreamName {
     public static final String TRIMS = "log:trims";
 
     /** The starts of the names of a consumer's streams. */
-    public static final List<String> OF_CONSUMERS = List.of("consumer:", FAILED);
+    public static final List<String> OF_CONSUMERS = List.of(POSITIONS, FAILED);
 
     private static final Pattern VALID = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
 

@@ -72,6 +72,12 @@ final class Consume implements Callable<Integer> {
     String post;
 
     @Option(
+            names = "--envelope",
+            description =
+                    "With --post: send the message's own type, id and traceparent as headers, and a stored CloudEvent as it came.")
+    boolean readsEnvelope;
+
+    @Option(
             names = "--post-cacert",
             paramLabel = "FILE",
             description = "The authorities to trust for --post, as PEM. Default: those of Java.")
@@ -218,8 +224,8 @@ final class Consume implements Callable<Integer> {
             throw connection.misuse(
                     "--wait-on takes statuses from 300 to 599 for --post, and from 1 to 255 for a program");
         }
-        if (post == null && postTokenFile != null) {
-            throw connection.misuse("--post-token-file needs --post");
+        if (post == null && (postTokenFile != null || readsEnvelope)) {
+            throw connection.misuse((readsEnvelope ? "--envelope" : "--post-token-file") + " needs --post");
         }
         Supplier<Optional<String>> token =
                 () -> Optional.ofNullable(postTokenFile).map(connection::tokenIn);
@@ -229,7 +235,11 @@ final class Consume implements Callable<Integer> {
             return post == null
                     ? new EntryProgram(program, shell.environment(), limits)
                     : new EntryPost(
-                            post, Optional.ofNullable(postAuthorities).map(connection::trusting), token, limits);
+                            post,
+                            Optional.ofNullable(postAuthorities).map(connection::trusting),
+                            token,
+                            limits,
+                            readsEnvelope);
         } catch (IllegalArgumentException e) {
             throw connection.misuse(e.getMessage());
         }

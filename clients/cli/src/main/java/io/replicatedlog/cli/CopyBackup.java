@@ -50,7 +50,7 @@ final class CopyBackup implements Callable<Integer> {
         shell.archives(shell::print)
                 .copy(new ArchiveCopy(
                         backup,
-                        entries.range(),
+                        entries.range(shell),
                         directory,
                         isGapAccepted,
                         isErasedAccepted,

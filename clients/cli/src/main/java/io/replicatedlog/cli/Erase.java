@@ -9,6 +9,7 @@ import io.replicatedlog.cli.calls.NodeStates;
 import io.replicatedlog.cli.calls.NodeStorage;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.JsonLine;
+import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.StoredText;
 import io.replicatedlog.client.Level;
@@ -27,9 +28,11 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 @Command(name = "erase", description = "Erase the messages of a stream or a prefix, or one message.")
 final class Erase implements Callable<Integer> {
@@ -49,7 +52,8 @@ final class Erase implements Callable<Integer> {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Only entries from before a time, such as 2026-09-01T00:00:00Z.")
+            converter = Until.class,
+            description = "Only entries from before a time: " + Moments.FORMS + ".")
     OffsetDateTime until;
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "One entry, in place of STREAM.")
@@ -149,6 +153,19 @@ final class Erase implements Callable<Integer> {
             throw new CommandFailure(notGone(storages, last) + "; repeat the command to wait again");
         }
         return 0;
+    }
+
+    /** A person who means months by {@code 6m} would erase nearly everything. */
+    record Until(Shell shell) implements ITypeConverter<OffsetDateTime> {
+
+        @Override
+        public OffsetDateTime convert(String text) {
+            if (text.strip().matches("[0-9]+m")) {
+                throw new TypeConversionException(
+                        "m means minutes, and an erasure cannot be undone; give days, hours or seconds");
+            }
+            return Moments.of(shell).parse(text);
+        }
     }
 
     private void requireSelection() {

@@ -1,6 +1,5 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.cli.calls.PageSizes;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.log.StreamName;
@@ -68,8 +67,7 @@ final class MirrorStreams extends DatabaseCommand {
                 streams,
                 consumer == null ? table : consumer,
                 Optional.of(trimmed == null ? Rebuild.Trimmed.REFUSE : trimmed).filter(any -> rebuilds),
-                !isOnce,
-                PageSizes::limitAfter);
+                !isOnce);
         return (log, database) -> new Mirror(log, database, schema, settings, shell::note);
     }
 

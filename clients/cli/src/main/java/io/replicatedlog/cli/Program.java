@@ -3,12 +3,12 @@ package io.replicatedlog.cli;
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.Shell;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.logging.Logger;
 import picocli.CommandLine;
@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The list of commands, and their exit statuses. A command has a constructor that takes the {@link Shell}. */
@@ -108,7 +107,8 @@ final class Program {
         CommandLine program = new CommandLine(new Program(), factory(shell));
         commands(arguments).forEach(program::addSubcommand);
         program.setExpandAtFiles(false)
-                .registerConverter(OffsetDateTime.class, Program::time)
+                .registerConverter(
+                        OffsetDateTime.class, text -> Moments.of(shell).parse(text))
                 .registerConverter(Path.class, FileNames::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((wrong, given) -> misused(shell, wrong))
@@ -175,14 +175,5 @@ final class Program {
                 }
             }
         };
-    }
-
-    private static OffsetDateTime time(String text) {
-        try {
-            return OffsetDateTime.parse(text);
-        } catch (DateTimeParseException e) {
-            throw new TypeConversionException(
-                    "'" + text + "' is not a time such as 2026-12-24T18:00:00Z, with its zone");
-        }
     }
 }

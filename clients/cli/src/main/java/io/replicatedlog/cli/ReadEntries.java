@@ -5,9 +5,12 @@ import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.PageSizes;
 import io.replicatedlog.cli.calls.ReadLevel;
 import io.replicatedlog.cli.entries.ArchivedEntries;
+import io.replicatedlog.cli.entries.EntryOutput;
+import io.replicatedlog.cli.entries.FilterOptions;
+import io.replicatedlog.cli.entries.OutputOptions;
 import io.replicatedlog.cli.shell.CommandFailure;
-import io.replicatedlog.cli.shell.JsonLine;
 import io.replicatedlog.cli.shell.Lines;
+import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.ReaderWatch;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.Bookmark;
@@ -20,29 +23,38 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.NewestPage;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.search.EntryFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
+import java.util.Iterator;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "read", description = "Write the committed messages, one on each line.")
+@Command(
+        name = "read",
+        description = "Write the committed messages, one on each line; find entries, or export them for a spreadsheet.",
+        sortOptions = false,
+        footer = {
+            "%nExamples:",
+            "  read --where type=refunded --since yesterday --until today --table",
+            "  read --contains ada@example.org --ignore-case --table",
+            "  read --by payments --since 2026-11-01 --until 2026-12-01 --csv \\",
+            "    --fields type,amount > november.csv"
+        })
 final class ReadEntries implements Callable<Integer> {
 
-    private static final String ERASED = "(erased)";
     private static final long FLUSH_PERIOD_MS = 20;
 
     private final Shell shell;
-
-    @Mixin
-    Connection connection;
 
     @Parameters(
             arity = "0..1",
@@ -59,10 +71,13 @@ final class ReadEntries implements Callable<Integer> {
     @Option(names = "--last", paramLabel = "N", description = "Start with the newest N entries.")
     Long newest;
 
-    @Option(names = "--since", paramLabel = "TIME", description = "Start at a time, such as 2026-12-24T18:00:00Z.")
+    @Option(names = "--since", paramLabel = "TIME", description = "Start at a time: " + Moments.FORMS + ".")
     OffsetDateTime since;
 
-    @Option(names = "--until", paramLabel = "TIME", description = "End before a time.")
+    @Option(
+            names = "--until",
+            paramLabel = "TIME",
+            description = "End before a time. A date means its beginning, at local midnight.")
     OffsetDateTime until;
 
     @Option(
@@ -70,13 +85,11 @@ final class ReadEntries implements Callable<Integer> {
             description = "Wait for new entries, and never end.")
     boolean isFollowing;
 
-    @Option(
-            names = "--json",
-            description = "Write each entry as a JSON object, with its offset, time, stream and writer.")
-    boolean isJson;
+    @Mixin
+    FilterOptions conditions;
 
-    @Option(names = "--as-json", description = "As --json, but a message that is JSON becomes the member data.")
-    boolean hasData;
+    @Mixin
+    OutputOptions form;
 
     @Option(
             names = "--level",
@@ -87,6 +100,11 @@ final class ReadEntries implements Callable<Integer> {
     @Option(names = "--backup", paramLabel = "FILE", description = "Read this backup file or archive, and no node.")
     Path backup;
 
+    @Mixin
+    Connection connection;
+
+    private EntryFilter filter;
+
     /** Until the first entry, a reader from the start expects that older entries are trimmed. */
     private volatile boolean isAtStart;
 
@@ -96,44 +114,62 @@ final class ReadEntries implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException, ExecutionException, IOException {
-        if (since != null && !"start".equals(from) || until != null && isFollowing) {
-            throw connection.misuse("--since cannot be combined with --from, nor --until with --follow");
+        if (since != null && !"start".equals(from)) {
+            throw connection.misuse("--since cannot be combined with --from");
         }
-        if (newest != null && (newest < 1 || since != null || !"start".equals(from) || backup != null)) {
-            throw connection.misuse(
-                    "--last must be at least 1, and cannot be combined with --from, --since or --backup");
+        if (until != null && isFollowing) {
+            throw connection.misuse("--until cannot be combined with --follow");
         }
-        if (backup != null) {
-            readBackup();
-            return 0;
+        if (newest != null && (newest < 1 || !"start".equals(from) || backup != null)) {
+            throw connection.misuse("--last must be at least 1, and cannot be combined with --from or --backup");
         }
-        try (LogClient log = connection.client().build();
-                Lines out = shell.lines()) {
-            shell.ending().reached(() -> progress(out));
-            Feed feed;
-            Bookmark first;
-            try {
-                feed = streams == null ? log.feed() : log.feed(streams);
-                first = from.equals("end") ? end(feed, readLevel.level()) : bookmark();
-            } catch (IllegalArgumentException e) {
-                throw connection.misuse(e.getMessage());
-            }
-            first = since == null ? first : find(feed, since);
-            Bookmark last = until != null
-                    ? find(feed, until)
-                    : newest != null ? end(feed, readLevel.level()) : new Bookmark("", Long.MAX_VALUE);
-            first = newest == null ? first : beforeNewest(feed, last);
-            if (isFollowing) {
-                end(feed, Level.COMMITTED); // a follower would try a wrong URL for ever
-                follow(feed, first, out);
+        if (since != null && until != null && !since.isBefore(until)) {
+            shell.note("No entry can match: --until is the end of the range, and must be later than --since");
+        }
+        filter = checked(conditions::filter);
+        try (EntryOutput output = checked(() -> form.open(shell))) {
+            shell.ending().reached(() -> progress(output.out()));
+            if (backup == null) {
+                readNodes(output);
             } else {
-                read(feed, first, last, out);
+                readBackup(output);
+            }
+            output.flush();
+            if (filter.isSearch() && output.out().writtenMark().isEmpty()) {
+                shell.note(conditions.noMatch());
             }
         }
         return 0;
     }
 
-    private void readBackup() throws IOException {
+    private <T> T checked(Supplier<T> option) {
+        try {
+            return option.get();
+        } catch (IllegalArgumentException e) {
+            throw connection.misuse(e.getMessage());
+        }
+    }
+
+    private void readNodes(EntryOutput output) throws InterruptedException, ExecutionException {
+        try (LogClient log = connection.client().build()) {
+            Feed all = checked(() -> streams == null ? log.feed() : log.feed(streams));
+            Feed feed = conditions.applyTo(all);
+            Bookmark first = from.equals("end") ? end(all, readLevel.level()) : checked(this::bookmark);
+            first = since == null ? first : find(all, since);
+            Bookmark last = until != null
+                    ? find(all, until)
+                    : newest != null ? end(all, readLevel.level()) : new Bookmark("", Long.MAX_VALUE);
+            first = newest == null ? first : beforeNewest(feed, first, last);
+            if (isFollowing) {
+                end(feed, Level.COMMITTED); // a follower would try a wrong URL for ever
+                follow(feed, first, output);
+            } else {
+                read(feed, first, last, output);
+            }
+        }
+    }
+
+    private void readBackup(EntryOutput output) throws IOException {
         if (isFollowing || !connection.urls.isEmpty() || !from.matches("start|[0-9]{1,18}")) {
             throw connection.misuse("--backup cannot be combined with --follow or --url, and its --from is an offset");
         }
@@ -144,19 +180,18 @@ final class ReadEntries implements Callable<Integer> {
                 from.equals("start") ? 0 : Long.parseLong(from),
                 since == null ? Long.MIN_VALUE : since.toInstant().toEpochMilli(),
                 until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli());
-        try (Lines out = shell.lines()) {
-            shell.ending().reached(() -> progress(out));
-            ArchivedEntries entries =
-                    new ArchivedEntries(Optional.ofNullable(streams), selection, entry -> write(entry, out));
-            entries.read(backup, shell::note);
-            noteErased(entries.lacksErased(), out);
-        }
+        ArchivedEntries entries = new ArchivedEntries(Optional.ofNullable(streams), selection, filter, output::write);
+        entries.read(backup, shell::note, output::begin);
+        noteErased(entries.lacksErased(), output);
     }
 
-    private void noteErased(boolean lacksErased, Lines out) {
+    private void noteErased(boolean lacksErased, EntryOutput output) {
         if (lacksErased) {
-            out.flush();
-            shell.note("Erased entries of " + streams + " are left out");
+            output.flush();
+            shell.note(
+                    filter.isSearch()
+                            ? "Erased entries cannot be searched, and are left out"
+                            : "Erased entries of " + streams + " are left out");
         }
     }
 
@@ -187,7 +222,7 @@ final class ReadEntries implements Callable<Integer> {
     }
 
     /** Only counts, so that any number of entries needs no memory. */
-    private Bookmark beforeNewest(Feed feed, Bookmark last) {
+    private Bookmark beforeNewest(Feed feed, Bookmark first, Bookmark last) {
         Bookmark place = last;
         for (long left = newest; left > 0; ) {
             NewestPage page = feed.readBefore(
@@ -196,52 +231,49 @@ final class ReadEntries implements Callable<Integer> {
                     .join();
             left -= page.entries().size();
             place = page.next();
-            if (left > 0 && !page.hasMore()) {
-                return new Bookmark(place.logId(), Bookmark.START.offset());
+            if (left > 0 && !page.hasMore() || place.offset() <= first.offset()) {
+                return new Bookmark(place.logId(), first.offset());
             }
         }
         return place;
     }
 
-    /** Reads up to the end that the first page names, so that writers cannot keep the command from ending. */
-    private void read(Feed feed, Bookmark first, Bookmark last, Lines out) {
-        FeedPage page = feed.read(first, last, PageSizes.FIRST_PAGE_ENTRIES, readLevel.level())
-                .toCompletableFuture()
-                .join();
-        long end = page.committed();
+    private void read(Feed feed, Bookmark first, Bookmark last, EntryOutput output) {
+        Iterator<FeedPage> pages = feed.readPages(first, last, readLevel.level());
+        FeedPage page = pages.next();
+        output.begin();
         long start = page.start();
-        boolean lacksErased = page.erased();
-        while (page.next().offset() < end) {
-            CompletableFuture<FeedPage> next = feed.read(
-                            page.next(), last, PageSizes.limitAfter(page), readLevel.level())
-                    .toCompletableFuture();
-            page.entries().forEach(entry -> write(entry, out));
-            page = next.join();
+        boolean lacksErased = false;
+        for (; page != null; page = pages.hasNext() ? pages.next() : null) {
+            page.entries().forEach(entry -> write(entry, output));
             lacksErased |= page.erased();
         }
-        page.entries().forEach(entry -> write(entry, out));
-        noteErased(lacksErased, out);
-        out.flush();
+        noteErased(lacksErased, output);
+        output.flush();
         if (start > 0
                 && first.offset() < 0
-                && (since != null || out.writtenMark().isEmpty())) {
+                && (since != null
+                        || filter.isSearch()
+                        || form.hasColumns()
+                        || output.out().writtenMark().isEmpty())) {
             shell.note("The entries before offset " + start + " are trimmed; --backup reads an archive");
         }
     }
 
-    private void follow(Feed feed, Bookmark first, Lines out) throws InterruptedException, ExecutionException {
+    private void follow(Feed feed, Bookmark first, EntryOutput output) throws InterruptedException, ExecutionException {
         isAtStart = first.offset() < 0;
-        try (Follower follower = feed.follow(first, event -> handle(event, out));
+        output.begin();
+        try (Follower follower = feed.follow(first, event -> handle(event, output));
                 ReaderWatch watch = new ReaderWatch(shell)) {
             CompletableFuture<Void> ended = follower.ended().toCompletableFuture();
             boolean lacksErased = false;
             while (!ended.isDone()) {
                 if (!lacksErased && follower.erased()) {
                     lacksErased = true;
-                    noteErased(true, out);
+                    noteErased(true, output);
                 }
                 Thread.sleep(FLUSH_PERIOD_MS);
-                out.flush();
+                output.flush();
                 if (watch.isReaderGone()) {
                     throw new Lines.ReaderGone();
                 }
@@ -250,70 +282,29 @@ final class ReadEntries implements Callable<Integer> {
         }
     }
 
-    private void handle(FeedEvent event, Lines out) {
+    private void handle(FeedEvent event, EntryOutput output) {
         if (event instanceof FeedEvent.Entry entry) {
             isAtStart = false;
-            write(entry, out);
+            write(entry, output);
         } else if (event instanceof FeedEvent.Trimmed && !isAtStart) {
             throw new CommandFailure(
                     "Entries were trimmed before they were read; continue with --from " + event.bookmark());
         }
     }
 
-    private void write(FeedEvent.Entry entry, Lines out) {
+    private static void write(FeedEvent.Entry entry, EntryOutput output) {
         Entry.Kind kind =
                 entry.erased() ? Entry.Kind.ERASED : entry.erasure() ? Entry.Kind.ERASURE : Entry.Kind.MESSAGE;
-        write(
-                new Entry(
-                        entry.offset(),
-                        entry.epoch(),
-                        entry.timestamp(),
-                        0,
-                        "",
-                        entry.stream(),
-                        0,
-                        entry.message(),
-                        kind,
-                        entry.by()),
-                out);
-    }
-
-    private void write(Entry entry, Lines out) {
-        if (hasData
-                && new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data().isPresent()) {
-            // The sender's characters stay. In valid JSON, line ends are white space.
-            String head = json(entry, false);
-            out.write(
-                    head.substring(0, head.length() - 1) + ",\"data\":"
-                            + entry.message().replace('\n', ' ').replace('\r', ' ') + '}',
-                    entry.offset() + 1);
-        } else {
-            out.write(
-                    isJson || hasData
-                            ? json(entry, true)
-                            : entry.kind() == Entry.Kind.ERASED ? ERASED : entry.message(),
-                    entry.offset() + 1);
-        }
-    }
-
-    private static String json(Entry entry, boolean hasMessage) {
-        return JsonLine.of(json -> {
-            json.write("offset", entry.offset()).write("epoch", entry.epoch()).write("timestamp", entry.timestamp());
-            if (hasMessage) {
-                json.write("message", entry.message());
-            }
-            if (!entry.stream().isEmpty()) {
-                json.write("stream", entry.stream());
-            }
-            if (!entry.writer().isEmpty()) {
-                json.write("by", entry.writer());
-            }
-            if (entry.kind() == Entry.Kind.ERASED) {
-                json.write("erased", true);
-            }
-            if (entry.kind() == Entry.Kind.ERASURE) {
-                json.write("erasure", true);
-            }
-        });
+        output.write(new Entry(
+                entry.offset(),
+                entry.epoch(),
+                entry.timestamp(),
+                0,
+                "",
+                entry.stream(),
+                0,
+                entry.message(),
+                kind,
+                entry.by()));
     }
 }

@@ -53,7 +53,7 @@ final class RestoreBackup implements Callable<Integer> {
         if ((directory == null) == (config == null)) {
             throw new ParameterException(command.commandLine(), "Give either DIRECTORY, or --config");
         }
-        Range range = entries.range();
+        Range range = entries.range(shell);
         if (!range.equals(Range.ALL) && Backups.STANDARD.equals(file)) {
             throw new CommandFailure("--from and --until need a file or an archive, and cannot read standard input");
         }

@@ -1,6 +1,7 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.cli.consume.ConsumerWords;
+import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import jakarta.json.Json;
@@ -22,7 +23,7 @@ final class RewindConsumer extends ConsumerCommand {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Handle the entries from this time on, such as 2026-12-24T18:00:00Z.")
+            description = "Handle the entries from this time on: " + Moments.FORMS + ".")
     OffsetDateTime since;
 
     @Option(

@@ -81,6 +81,7 @@ class MistypedArgumentTest {
             new Row("erase", "customer --offset 1", "Give either"),
             new Row("erase", "--offset 1 --until 2020-01-01T00:00:00Z", "Give either"),
             new Row("erase", "mail-* --until 2020", "is not a time"),
+            new Row("erase", "mail-* --until 6m", "m means minutes"),
             new Row("erase", "customer --reason M\uFFFD\uFFFDller", "set LC_ALL=C.UTF-8"),
             new Row("erase", "later", "No message", 1),
             new Row("members remove", "http://later", "No member", 1),

@@ -62,7 +62,7 @@ class ProgramTest {
                 "read a/b",
                 "read --level local",
                 "backup - --level LOCAL",
-                "read --since yesterday",
+                "read --since tomorrow",
                 "read --since 2026-12-24T18:00:00Z --from 1",
                 "read --until 2026-12-24T18:00:00Z --follow",
                 "append a*",
@@ -73,7 +73,7 @@ class ProgramTest {
                 "trim -1",
                 "consumers rewind a",
                 "consumers rewind a --to x",
-                "consumers rewind a --since yesterday",
+                "consumers rewind a --since tomorrow",
                 "consumers rewind a --to 1 --since 2026-12-24T18:00:00Z",
                 "consumers --timeout 1 rewind a --to 1",
                 "backup",
@@ -597,7 +597,7 @@ class ProgramTest {
 
     @Test
     void shouldNameTheValidFormsOfATimeAndOfAPlace() {
-        assertThat(run("read", "--since", "2026-01-01").err()).contains("'2026-01-01' is not a time such as");
+        assertThat(run("read", "--since", "01.01.2026").err()).contains("'01.01.2026' is not a time such as");
         assertThat(run("read", "--from", "last").err()).contains("must be an offset, start or end, not 'last'");
     }
 }

@@ -4,12 +4,14 @@ import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The committed entries of one stream, of all streams with a prefix, or of the whole log. Entries come in the order of
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
 public class Feed {
 
     /** The most entries that a node puts into a page of a stream. */
-    private static final int MAX_PAGE_ENTRIES = 10_000;
+    static final int MAX_PAGE_ENTRIES = 10_000;
 
     private final LogReader reader;
     private final Selection selection;
@@ -42,7 +44,7 @@ public class Feed {
      * Nodes before release 0.5.0 refuse its reads.
      */
     public Feed withErased() {
-        return new Feed(reader, selection.withErased());
+        return new Feed(reader, selection.showing("erased"));
     }
 
     /**
@@ -51,7 +53,52 @@ public class Feed {
      * 0.6.0 refuse the reads of this feed, and no node reads it backwards.
      */
     public Feed withErasures() {
-        return new Feed(reader, selection.withErasures());
+        return new Feed(reader, selection.showing("erasures"));
+    }
+
+    /**
+     * Returns the entries of this feed whose JSON has a value at a path, as in {@code where("customer.id", "17")}. A string, a number
+     * or a boolean is compared as its text. The node applies all filters, and leaves erased entries out. A page can then be empty
+     * although the feed {@linkplain FeedPage#hasMore has more}. Nodes before release 0.6.0 refuse a filter.
+     */
+    public Feed where(String path, String value) {
+        return new Feed(
+                reader,
+                selection.filtered(
+                        "where", Objects.requireNonNull(path, "path") + "=" + Objects.requireNonNull(value, "value")));
+    }
+
+    /**
+     * Returns the entries of this feed whose message has a text, also where JSON has escaped it.
+     *
+     * @see #where
+     */
+    public Feed containing(String text) {
+        return new Feed(reader, selection.filtered("contains", text));
+    }
+
+    /**
+     * Returns the entries of this feed that one {@linkplain FeedEvent.Entry#by writer} has appended.
+     *
+     * @see #where
+     */
+    public Feed by(String writer) {
+        return new Feed(reader, selection.filtered("by", writer));
+    }
+
+    /** Returns this feed, in which {@link #where} and {@link #containing} treat capital and small letters alike. */
+    public Feed ignoringCase() {
+        return new Feed(reader, selection.filtered("case", "ignore"));
+    }
+
+    /**
+     * Returns this feed with smaller pages, for a small heap. A page that goes forwards ends with the entry whose message reaches
+     * this total size. Nodes before release 0.6.0 refuse such a page.
+     *
+     * @param bytes from 1 to 16 MiB, which is the default
+     */
+    public Feed withPageBytes(int bytes) {
+        return new Feed(reader, selection.paged("limitBytes", bytes));
     }
 
     /**
@@ -83,8 +130,7 @@ public class Feed {
      * @see #read(Bookmark, int, Level)
      */
     public CompletionStage<FeedPage> poll(Bookmark from, int limit, Level level) {
-        return new Feed(reader, new Selection(selection.path() + "waitMs=1000&", selection.isStream()))
-                .read(from, limit, level);
+        return new Feed(reader, selection.paged("waitMs", 1_000)).read(from, limit, level);
     }
 
     /**
@@ -97,6 +143,22 @@ public class Feed {
         Bookmark first = from.logId().isEmpty() ? new Bookmark(until.logId(), from.offset()) : from;
         return reader.stage(
                 page(first, limit, level).thenApply(page -> page.before(Math.max(from.offset(), until.offset()))));
+    }
+
+    /**
+     * Reads all pages from a bookmark up to a second one, or up to the present end. This is the quickest way to read many entries,
+     * because the next page is under way meanwhile. The iterator waits for each page.
+     *
+     * @param level as for {@link #read(Bookmark, int, Level)}
+     * @return has at least one page. Its {@code next} throws a {@link java.util.concurrent.CompletionException} for a failed read
+     */
+    public Iterator<FeedPage> readPages(Bookmark from, Bookmark until, Level level) {
+        Bookmark first = from.logId().isEmpty() ? new Bookmark(until.logId(), from.offset()) : from;
+        return new FeedPages(
+                (place, limit) -> reader.stage(fetch(offset(place), place.logId(), limit, level, page -> page))
+                        .toCompletableFuture(),
+                first,
+                Math.max(from.offset(), until.offset()));
     }
 
     /**
@@ -203,17 +265,27 @@ public class Feed {
     }
 
     private CompletableFuture<FeedPage> page(Bookmark from, int limit, Level level) {
-        return page(from.offset() < 0 ? "" : Long.toString(from.offset()), from.logId(), limit, level);
+        return page(offset(from), from.logId(), limit, level);
+    }
+
+    private static String offset(Bookmark from) {
+        return from.offset() < 0 ? "" : Long.toString(from.offset());
+    }
+
+    private CompletableFuture<FeedPage> page(String from, String logId, int limit, Level level) {
+        return fetch(from, logId, limit, level, FeedPages.Unparsed::parse);
     }
 
     /** @param from the value of the parameter; empty for the first entry that the log still has */
-    private CompletableFuture<FeedPage> page(String from, String logId, int limit, Level level) {
+    private <T> CompletableFuture<T> fetch(
+            String from, String logId, int limit, Level level, Function<FeedPages.Unparsed, T> parser) {
         String query = (from.isEmpty() ? "" : "from=" + from + "&") + "limit=" + limit + "&level=" + committed(level);
-        return reader.fetch(NodeRequest.read(selection.path() + query, logId), reply -> {
+        return reader.fetch(NodeRequest.read(selection.path() + selection.paging() + query, logId), reply -> {
             // A node reports lost entries only for one stream, and only if it is new enough to name its log.
             boolean isLossUnreported =
                     from.isEmpty() && (!selection.isStream() || reply.logId().isEmpty());
-            return ReplyJson.feedPage(reply, reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported);
+            return parser.apply(
+                    new FeedPages.Unparsed(reply, reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported));
         });
     }
 

@@ -46,7 +46,7 @@ final class FeedEvents implements Events<FeedEvent> {
     @Override
     public List<FeedEvent> receive(EventParser.Event event) {
         return switch (event.name()) {
-            case "entry" -> ifNew(ReplyJson.feedEntry(ClientJson.object(event.data()), logId));
+            case "entry" -> ifNew(ReplyJson.feedEntry(event.data(), logId));
             case "trimmed" -> ifNew(new FeedEvent.Trimmed(bookmark(event, "start")));
             case "position" -> ifNew(new FeedEvent.Progress(bookmark(event, "next")));
             case "cut" -> throw new LogReplacedException("The log was replaced; read it again from its start");

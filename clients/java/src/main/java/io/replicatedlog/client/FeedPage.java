@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A part of a {@link Feed}, or of a {@link LogStream}.
  *
- * @param entries in the order of the log. A page of a prefix can be empty although the feed {@linkplain #hasMore has more}
+ * @param entries in the order of the log. A page of a prefix or a filter can be empty although the feed {@linkplain #hasMore has more}
  * @param next the start of the next page, with the id of the log. For a stream it is also the
  *     {@linkplain AppendOptions#expectedEnd(Bookmark) expected end} of an append that depends on what was read
  * @param trimmed true if the read began at {@link Bookmark#START}, and the feed has lost its first entries or may have

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * A client of the replicated log: appends messages, and reads and follows the log. The log stores each message once and
  * in the order of the appends, even if nodes fail meanwhile.
  *
- * <p><b>Threads.</b> Thread-safe. Only {@link #close} blocks, and a pending request occupies no thread. Callbacks,
+ * <p><b>Threads.</b> Thread-safe. Only {@link #close} and {@link Feed#readPages} block, and a pending request occupies no thread. Callbacks,
  * which are the dependent actions of the returned stages, run on the {@linkplain LogClientBuilder#executor executor} of
  * the client, one after another, in the order of the log. A callback may block, and may wait for other stages of the
  * client.

@@ -1,16 +1,21 @@
 package io.replicatedlog.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
 import java.util.regex.Pattern;
 
 /**
- * The entries of a {@link Feed}, as requests name them.
+ * The entries of a {@link Feed}, as requests name them. Each text ends where a further parameter can follow.
  *
- * @param path ends where a further parameter can follow
+ * @param streams the path, with the prefix and the filter
+ * @param shown parameters for erased entries and erasures
+ * @param paging parameters for a page that goes forwards
  * @param isStream true for one stream
  */
-record Selection(String path, boolean isStream) {
+record Selection(String streams, String shown, String paging, boolean isStream) {
 
-    static final Selection WHOLE_LOG = new Selection("/api/v1/entries?", false);
+    static final Selection WHOLE_LOG = new Selection("/api/v1/entries?", "", "", false);
 
     private static final Pattern NAME = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
     private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9_.~:-]{0,200}\\*");
@@ -21,20 +26,35 @@ record Selection(String path, boolean isStream) {
      */
     static Selection of(String streams) {
         return PREFIX.matcher(streams).matches()
-                ? new Selection(WHOLE_LOG.path + "prefix=" + streams.replace("*", "&"), false)
-                : new Selection("/api/v1/streams/" + requireName(streams) + "?", true);
+                ? new Selection(WHOLE_LOG.streams + "prefix=" + streams.replace("*", "&"), "", "", false)
+                : new Selection("/api/v1/streams/" + requireName(streams) + "?", "", "", true);
     }
 
-    Selection withErased() {
-        return with("erased=show&");
+    /** The whole log always shows everything, and older nodes would refuse the parameters. */
+    String path() {
+        return streams.equals(WHOLE_LOG.streams) ? streams : streams + shown;
     }
 
-    Selection withErasures() {
-        return with("erasures=show&");
+    /** @param parameter whose value is {@code show} */
+    Selection showing(String parameter) {
+        String pair = parameter + "=show&";
+        return shown.contains(pair) ? this : new Selection(streams, shown + pair, paging, isStream);
     }
 
-    private Selection with(String parameter) {
-        return path.contains(parameter) || equals(WHOLE_LOG) ? this : new Selection(path + parameter, isStream);
+    Selection filtered(String parameter, String value) {
+        String pair = parameter + "=" + URLEncoder.encode(value, UTF_8) + "&";
+        return streams.contains("&" + pair) || streams.contains("?" + pair)
+                ? this
+                : new Selection(streams + pair, shown, paging, isStream);
+    }
+
+    /** Replaces an earlier value of the parameter. */
+    Selection paged(String parameter, long value) {
+        return new Selection(
+                streams,
+                shown,
+                paging.replaceFirst(parameter + "=[0-9]+&", "") + parameter + "=" + value + "&",
+                isStream);
     }
 
     /** @throws IllegalArgumentException if the log does not accept the name of a stream */

@@ -8,6 +8,8 @@ import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
+import jakarta.json.JsonObject;
+import jakarta.json.JsonStructure;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,7 +22,7 @@ import javax.net.ssl.SSLSocketFactory;
 import org.apache.hc.core5.http.ClassicHttpRequest;
 import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 
-/** Posts each entry as a CloudEvent in binary mode. Follows no redirect, and knows no token of the log. Thread-safe. */
+/** Posts each entry as a CloudEvent. Follows no redirect, and knows no token of the log. Thread-safe. */
 public final class EntryPost implements Receiver {
 
     private static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
@@ -30,13 +32,21 @@ public final class EntryPost implements Receiver {
     private final WebService service;
     private final Supplier<Optional<String>> token;
     private final Set<Integer> waitOn;
+    private final boolean readsEnvelope;
 
     /**
      * @param tls empty for the authorities of Java
      * @param token reads the present token of the service; may throw
+     * @param readsEnvelope whether a message names its own type and id
      * @throws IllegalArgumentException if the URL is malformed
      */
-    public EntryPost(String url, Optional<SSLContext> tls, Supplier<Optional<String>> token, Limits limits) {
+    public EntryPost(
+            String url,
+            Optional<SSLContext> tls,
+            Supplier<Optional<String>> token,
+            Limits limits,
+            boolean readsEnvelope) {
+        this.readsEnvelope = readsEnvelope;
         this.url = ServiceUrl.parse(url);
         this.token = token;
         this.waitOn = limits.waitOn();
@@ -68,18 +78,19 @@ public final class EntryPost implements Receiver {
     }
 
     private ClassicHttpRequest request(Delivery entry) {
-        boolean isJson =
-                new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data().isPresent();
+        Optional<JsonStructure> json = new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data();
+        Envelope envelope =
+                readsEnvelope && json.orElse(null) instanceof JsonObject object ? new Envelope(object) : Envelope.NONE;
         byte[] body = entry.message().getBytes(UTF_8);
         ClassicHttpRequest request = url.request("POST");
-        request.addHeader("Content-Type", isJson ? "application/json" : "text/plain; charset=utf-8");
         request.addHeader("Content-Length", body.length);
-        request.addHeader("ce-specversion", "1.0");
-        request.addHeader("ce-id", entry.logId() + ":" + entry.offset());
-        request.addHeader("ce-source", "urn:uuid:" + entry.logId());
-        request.addHeader("ce-type", "io.replicatedlog.entry");
-        request.addHeader("ce-subject", entry.stream());
-        request.addHeader("ce-time", Instant.ofEpochMilli(entry.timestamp()));
+        if (envelope.isCloudEvent()) {
+            request.addHeader("Content-Type", "application/cloudevents+json; charset=utf-8");
+        } else {
+            request.addHeader("Content-Type", json.isPresent() ? "application/json" : "text/plain; charset=utf-8");
+            addAttributes(request, entry, envelope);
+        }
+        envelope.traceParent().ifPresent(parent -> request.addHeader("traceparent", parent));
         request.addHeader("ce-offset", entry.offset());
         request.addHeader("ce-generation", entry.generation());
         if (entry.erasure()) {
@@ -91,6 +102,19 @@ public final class EntryPost implements Receiver {
         presentToken().ifPresent(text -> request.addHeader("Authorization", "Bearer " + text));
         request.setEntity(new ByteArrayEntity(body, null));
         return request;
+    }
+
+    /** A receiver recognizes a repeat by source and id. So the source of an event's own id must survive a restore, too. */
+    private static void addAttributes(ClassicHttpRequest request, Delivery entry, Envelope envelope) {
+        Optional<String> ownId = envelope.attribute("id");
+        request.addHeader("ce-specversion", "1.0");
+        request.addHeader("ce-id", ownId.orElse(entry.logId() + ":" + entry.offset()));
+        request.addHeader(
+                "ce-source",
+                ownId.isPresent() ? "urn:replicated-log:stream:" + entry.stream() : "urn:uuid:" + entry.logId());
+        request.addHeader("ce-type", envelope.attribute("type").orElse("io.replicatedlog.entry"));
+        request.addHeader("ce-subject", entry.stream());
+        request.addHeader("ce-time", Instant.ofEpochMilli(entry.timestamp()));
     }
 
     private Optional<String> presentToken() {

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.charset.Charset;
 
-/** Writes a writer's name where not every character can stand. */
+/** Writes a name where not every character can stand. */
 final class PercentEncoding {
 
     private PercentEncoding() {}

@@ -4,28 +4,36 @@ import io.replicatedlog.backup.Archive;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.search.EntryFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Shows the entries of a backup as a node would: by stream and time, and without erased messages. Not thread-safe. */
+/** Shows the entries of a backup as a node would: by stream, time and filter, and without erased messages. Not thread-safe. */
 public final class ArchivedEntries {
 
     private final Optional<String> streams;
     private final Archive.Selection selection;
+    private final EntryFilter filter;
     private final Consumer<Entry> receiver;
     private boolean lacksErased;
 
     /** @param streams a name, or a prefix and {@code *}; empty for the whole log */
-    public ArchivedEntries(Optional<String> streams, Archive.Selection selection, Consumer<Entry> receiver) {
+    public ArchivedEntries(
+            Optional<String> streams, Archive.Selection selection, EntryFilter filter, Consumer<Entry> receiver) {
         this.streams = streams;
         this.selection = selection;
+        this.filter = filter;
         this.receiver = receiver;
     }
 
-    /** Fails before the first entry if a part is missing that could have entries of the selection, or their erasures. */
-    public void read(Path backup, Consumer<String> notes) throws IOException {
+    /**
+     * Fails before the first entry if a part is missing that could have entries of the selection, or their erasures.
+     *
+     * @param begin runs after these checks
+     */
+    public void read(Path backup, Consumer<String> notes, Runnable begin) throws IOException {
         Archive archive = Archive.open(backup);
         long from = archive.relevantFrom(selection);
         archive.requireParts(from, notes);
@@ -33,6 +41,7 @@ public final class ArchivedEntries {
             notes.accept(backup + " starts at offset " + archive.start() + "; it lacks older entries");
         }
         Erasures erasures = archive.erasures(from);
+        begin.run();
         archive.read(selection, (previousEpoch, records) -> show(erasures.applyWithCopies(records)));
     }
 
@@ -44,9 +53,9 @@ public final class ArchivedEntries {
                     || streams.isPresent() && !matches(streams.get(), records.streamAt(offset))) {
                 continue;
             }
-            if (streams.isPresent() && records.kindAt(offset) == Entry.Kind.ERASED) {
+            if ((streams.isPresent() || filter.isSearch()) && records.isErasedAt(offset)) {
                 lacksErased = true;
-            } else {
+            } else if (filter.matches(records, offset)) {
                 receiver.accept(records.entryAt(offset));
             }
         }
@@ -60,7 +69,7 @@ public final class ArchivedEntries {
                         : stream.equals(pattern));
     }
 
-    /** Returns whether erased entries of the streams were left out. */
+    /** Returns whether erased entries were left out. */
     public boolean lacksErased() {
         return lacksErased;
     }

@@ -1,13 +1,14 @@
 package io.replicatedlog.cli.entries;
 
 import io.replicatedlog.backup.Range;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
+import io.replicatedlog.cli.shell.Moments;
+import io.replicatedlog.cli.shell.Shell;
 import java.util.OptionalLong;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The options that select a part of a backup. */
 public final class RangeOptions {
@@ -21,27 +22,27 @@ public final class RangeOptions {
     @Option(
             names = "--until",
             paramLabel = "OFFSET|TIME",
-            description = "End before this offset or time, and so without later erasures.")
+            description =
+                    "End before this offset or time, and so without later erasures. A time: " + Moments.FORMS + ".")
     String until;
 
-    public Range range() {
+    public Range range(Shell shell) {
         OptionalLong first = from == null ? OptionalLong.empty() : OptionalLong.of(from);
         if (until == null) {
             return new Range(first, OptionalLong.empty(), OptionalLong.empty());
         }
         return until.matches("[0-9]{1,18}")
                 ? new Range(first, OptionalLong.of(Long.parseLong(until)), OptionalLong.empty())
-                : new Range(first, OptionalLong.empty(), OptionalLong.of(untilMs()));
+                : new Range(first, OptionalLong.empty(), OptionalLong.of(untilMs(shell)));
     }
 
-    private long untilMs() {
+    private long untilMs(Shell shell) {
         try {
-            return OffsetDateTime.parse(until).toInstant().toEpochMilli();
-        } catch (DateTimeParseException | ArithmeticException e) {
+            return Moments.of(shell).parse(until).toInstant().toEpochMilli();
+        } catch (TypeConversionException e) {
             throw new ParameterException(
                     command.commandLine(),
-                    "--until must be an offset, or a time such as 2026-12-24T18:00:00Z, with its zone; not '" + until
-                            + "'",
+                    "--until must be an offset, or a time such as " + Moments.FORMS + "; not '" + until + "'",
                     e);
         }
     }

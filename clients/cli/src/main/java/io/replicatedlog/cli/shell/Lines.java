@@ -70,7 +70,7 @@ public final class Lines implements AutoCloseable {
         write(line, -1);
     }
 
-    /** @param mark becomes the {@link #writtenMark} once the stream has the line; at least 0 */
+    /** @param mark becomes the {@link #writtenMark} once the stream has the line; -1 keeps the last one */
     public synchronized void write(String line, long mark) {
         if (isClosed) {
             return;
@@ -78,7 +78,7 @@ public final class Lines implements AutoCloseable {
         buffer.writeBytes((isEscaped ? printable(line) : line).getBytes(UTF_8));
         buffer.write('\n');
         bufferedLines++;
-        bufferedMark = mark;
+        bufferedMark = mark < 0 ? bufferedMark : mark;
         if (buffer.size() >= BUFFER_BYTES) {
             flush();
         }

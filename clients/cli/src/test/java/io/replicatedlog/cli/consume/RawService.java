@@ -80,7 +80,8 @@ final class RawService implements AutoCloseable {
                 (tls.isPresent() ? "https" : "http") + "://localhost:" + server.getLocalPort(),
                 tls,
                 Optional::empty,
-                limits);
+                limits,
+                false);
     }
 
     @Override

@@ -70,6 +70,7 @@ class ReceiversTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private HttpServer service;
     private Supplier<Optional<String>> token = Optional::empty;
+    private boolean readsEnvelope;
 
     @TempDir
     private Path folder;
@@ -211,7 +212,7 @@ class ReceiversTest {
         String ok = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 EntryPost post = new EntryPost(
-                        "http://127.0.0.1:" + server.getLocalPort(), Optional.empty(), token, limits(LONG))) {
+                        "http://127.0.0.1:" + server.getLocalPort(), Optional.empty(), token, limits(LONG), false)) {
             Future<Socket> first = threads.submit(() -> answer(server, isLater ? ok : ok + ok));
             post.handle(new Entry("a"));
             try (Socket idle = first.get()) {
@@ -451,7 +452,7 @@ class ReceiversTest {
             })
     void shouldRefuseAMalformedUrl(String url) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new EntryPost(url, Optional.empty(), token, limits(LONG)))
+                .isThrownBy(() -> new EntryPost(url, Optional.empty(), token, limits(LONG), false))
                 .withMessageNotContaining("secret");
     }
 
@@ -505,6 +506,31 @@ class ReceiversTest {
         }
     }
 
+    @Test
+    void shouldSendTheEnvelopeAsHeadersAndACloudEventAsItCame() throws Exception {
+        String trace = "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01";
+        String event = "{\"specversion\":\"1.0\", \"id\":\"1\",\"source\":\"/shop\",\"type\":\"paid\"}";
+        readsEnvelope = true;
+        try (EntryPost post = post(LONG, exchange -> exchange.sendResponseHeaders(204, -1))) {
+            post.handle(new Entry("{\"type\":\"bezahlt ü\",\"id\":17,\"traceparent\":\"" + trace + "\"}"));
+            post.handle(
+                    new Entry("{\"type\":\"a\\r\\nX: 1\",\"id\":\"" + "9".repeat(2_000) + "\",\"traceparent\":\"x\"}"));
+            post.handle(new Entry(event));
+        }
+
+        assertThat(headers)
+                .map(sent -> List.of("ce-type", "ce-id", "ce-source", "traceparent", "Content-Type").stream()
+                        .map(name -> String.valueOf(sent.getFirst(name)))
+                        .toList())
+                .containsExactly(
+                        List.of(
+                                "bezahlt%20%C3%BC",
+                                "17", "urn:replicated-log:stream:order-17", trace, "application/json"),
+                        List.of("io.replicatedlog.entry", "log:7", "urn:uuid:log", "null", "application/json"),
+                        List.of("null", "null", "null", "null", "application/cloudevents+json; charset=utf-8"));
+        assertThat(bodies).last().isEqualTo(event);
+    }
+
     private Path script(String text) throws IOException {
         return Files.setPosixFilePermissions(
                 Files.writeString(folder.resolve("script"), text), PosixFilePermissions.fromString("rwx------"));
@@ -524,6 +550,7 @@ class ReceiversTest {
                 "http://127.0.0.1:" + service.getAddress().getPort(),
                 Optional.empty(),
                 () -> token.get(),
-                limits(limit));
+                limits(limit),
+                readsEnvelope);
     }
 }

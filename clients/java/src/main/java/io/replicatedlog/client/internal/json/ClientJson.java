@@ -101,6 +101,10 @@ public final class ClientJson {
         }
     }
 
+    public static JsonParser parser(String text) {
+        return factories().parsers().createParser(new StringReader(text));
+    }
+
     /** Empty unless the text is one object or array, within the limits of the provider. */
     public static Optional<JsonStructure> structure(String text) {
         String start = text.stripLeading();

@@ -1,0 +1,73 @@
+package io.replicatedlog.search;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Writes rows of CSV (RFC 4180) in which a spreadsheet program runs no formula of a sender, and changes no number. */
+public enum Csv {
+    /** For programs that write 12.50. */
+    DECIMAL_POINT(",", '.'),
+    /** For programs that write 12,50, and so expect semicolons between cells. */
+    DECIMAL_COMMA(";", ',');
+
+    /** The start of a file. Without it, Excel assumes another encoding than UTF-8. */
+    public static final String BYTE_ORDER_MARK = "\uFEFF";
+
+    public static final String LINE_END = "\r\n";
+
+    /** Excel moves what is beyond 32,767 characters into further cells, which could begin with a formula. */
+    static final int MAX_CELL_CHARS = 32_000;
+
+    /** A spreadsheet shows more digits before the point with an exponent, and rounds after 15 digits in all. */
+    private static final Pattern NUMBER = Pattern.compile("-?(?=.{1,16}$)(0|[1-9][0-9]{0,10})(\\.[0-9]+)?");
+
+    /** A spreadsheet reads these as what they are. */
+    private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}( [0-9]{2}:[0-9]{2}:[0-9]{2})?");
+
+    /** Such as 007, 1e5, 1-2 or +49 30 1234, which would become another number or a date. It has no quote, so it is safe in a formula. */
+    private static final Pattern LIKE_A_NUMBER = Pattern.compile("(?=.*[0-9])[-+0-9 .,:/()%eE\\p{Sc}]{1,250}");
+
+    private static final Pattern FORMULA = Pattern.compile("[\\s\\p{Z}\\p{Cf}]*+[-=+@\\uFF1D\\uFF0B\\uFF0D\\uFF20]");
+
+    /** Some programs drop these characters or end the cell there. An override of the direction shows other text than there is. */
+    private static final Pattern HIDDEN = Pattern.compile("[\\p{Cc}\\u202A-\\u202E\\u2066-\\u2069&&[^\\t\\r\\n]]");
+
+    private final String separator;
+    private final char decimalSign;
+
+    Csv(String separator, char decimalSign) {
+        this.separator = separator;
+        this.decimalSign = decimalSign;
+    }
+
+    /** One row, without its line end. */
+    public String row(List<String> cells) {
+        return cells.stream().map(this::cell).collect(Collectors.joining(separator));
+    }
+
+    private String cell(String text) {
+        if (text.isEmpty() || DATE.matcher(text).matches()) {
+            return text;
+        }
+        if (NUMBER.matcher(text).matches()) {
+            return text.replace('.', decimalSign);
+        }
+        return '"' + asText(text).replace("\"", "\"\"") + '"';
+    }
+
+    private static String asText(String text) {
+        if (LIKE_A_NUMBER.matcher(text).matches()) {
+            return "=\"" + text + '"';
+        }
+        String shown = HIDDEN.matcher(text)
+                .replaceAll(hidden -> String.format(
+                        Locale.ROOT, "\\\\u%04x", (int) hidden.group().charAt(0)));
+        if (shown.length() > MAX_CELL_CHARS) {
+            int end = Character.isLowSurrogate(shown.charAt(MAX_CELL_CHARS)) ? MAX_CELL_CHARS - 1 : MAX_CELL_CHARS;
+            shown = shown.substring(0, end) + " (cut; " + text.length() + " characters in all)";
+        }
+        return FORMULA.matcher(shown).lookingAt() ? "'" + shown : shown;
+    }
+}

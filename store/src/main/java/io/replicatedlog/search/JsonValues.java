@@ -1,0 +1,104 @@
+package io.replicatedlog.search;
+
+import jakarta.json.Json;
+import jakarta.json.JsonException;
+import jakarta.json.stream.JsonParser;
+import jakarta.json.stream.JsonParserFactory;
+import java.io.StringReader;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the strings, numbers and booleans of a JSON message by their paths. A path is the names of the enclosing members, with dots
+ * between them. An array adds nothing to a path, so {@code items.sku} has a value for each item. Stateless.
+ */
+final class JsonValues {
+
+    /** A message with a deeper nesting counts as text. */
+    static final int MAX_DEPTH = 200;
+
+    private static final int MAX_MEMBER_CHARS = 100;
+
+    private static final Pattern INDEX = Pattern.compile("\\[[0-9*]*+]");
+
+    /** Parsson refuses more than 15 million characters by default, and a message may have more. */
+    private static final JsonParserFactory PARSERS =
+            Json.createParserFactory(Map.of("org.eclipse.parsson.maxParsingLimit", Integer.MAX_VALUE));
+
+    private JsonValues() {}
+
+    /**
+     * A value at or below one of the wanted paths.
+     *
+     * @param wanted the index of that path
+     * @param member the rest of the value's own path; empty if the value is at the wanted path
+     * @param text of a string without its escapes; of a number as the message has it
+     */
+    record Value(int wanted, String member, String text) {}
+
+    /** Returns whether a text can be a path. One that looks like another syntax is none, because it would find nothing. */
+    static boolean isPath(String path) {
+        return !path.isEmpty()
+                && path.equals(path.strip())
+                && !path.startsWith(".")
+                && !path.startsWith("$.")
+                && !path.startsWith("\"")
+                && !INDEX.matcher(path).find()
+                && ".<>!~".indexOf(path.charAt(path.length() - 1)) < 0;
+    }
+
+    /** The values in the order of the message. None unless the whole message is one JSON object or array. */
+    static List<Value> at(List<String> paths, String message) {
+        String json = (message.startsWith("\uFEFF") ? message.substring(1) : message).stripLeading();
+        if (!json.startsWith("{") && !json.startsWith("[")) {
+            return List.of();
+        }
+        try (JsonParser parser = PARSERS.createParser(new StringReader(json))) {
+            return read(parser, paths);
+        } catch (JsonException e) {
+            return List.of();
+        }
+    }
+
+    private static List<Value> read(JsonParser parser, List<String> paths) {
+        List<Value> found = new ArrayList<>();
+        StringBuilder path = new StringBuilder(); // each name has a dot behind it
+        Deque<Integer> enclosing = new ArrayDeque<>(); // the lengths of the path
+        while (parser.hasNext()) {
+            JsonParser.Event event = parser.next();
+            switch (event) {
+                case START_OBJECT, START_ARRAY -> enclosing.push(path.length());
+                case END_OBJECT, END_ARRAY -> path.setLength(enclosing.pop());
+                case KEY_NAME -> {
+                    path.setLength(enclosing.element());
+                    path.append(parser.getString()).append('.');
+                }
+                case VALUE_STRING, VALUE_NUMBER -> add(paths, path, parser.getString(), found);
+                case VALUE_TRUE, VALUE_FALSE ->
+                    add(paths, path, String.valueOf(event == JsonParser.Event.VALUE_TRUE), found);
+                case VALUE_NULL -> {}
+            }
+            if (enclosing.size() > MAX_DEPTH) {
+                return List.of();
+            }
+        }
+        return found;
+    }
+
+    private static void add(List<String> paths, StringBuilder path, String text, List<Value> found) {
+        for (int i = 0; i < paths.size(); i++) {
+            int length = paths.get(i).length();
+            if (path.length() > length
+                    && path.charAt(length) == '.'
+                    && paths.get(i).equals(path.substring(0, length))) {
+                // Only the beginning of a long name, or each value of an array would copy all of it.
+                int end = Math.min(path.length() - 1, length + MAX_MEMBER_CHARS);
+                found.add(new Value(i, end > length ? path.substring(length + 1, end) : "", text));
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package io.replicatedlog.search;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.log.Entry;
+import java.time.ZoneId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code SearchIT} opens such cells in a spreadsheet program. */
+class CsvTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            Zoë                  | "Zoë"
+            a "b", c; d          | "a ""b"", c; d"
+            -12.50               | -12.50
+            99999999999          | 99999999999
+            100000000000         | "=""100000000000""\"
+            0.12345678901234567  | "=""0.12345678901234567""\"
+            007                  | "=""007""\"
+            +49 30 1234          | "=""+49 30 1234""\"
+            $5                   | "=""$5""\"
+            2026-11-03           | 2026-11-03
+            =1+1                 | "'=1+1"
+            ` @SUM(A1)`          | "' @SUM(A1)"
+            -2+cmd               | "'-2+cmd"
+            ＝1+1                | "'＝1+1"
+            1\u202E23            | "1\\u202e23"
+            """)
+    void shouldWriteACellThatStaysWhatItIs(String text, String cell) {
+        assertThat(Csv.DECIMAL_POINT.row(List.of(text))).isEqualTo(cell);
+    }
+
+    @Test
+    void shouldUseSemicolonsWithADecimalComma() {
+        assertThat(Csv.DECIMAL_COMMA.row(List.of("12.50", "", "1,5", "a\nb")))
+                .isEqualTo("12,50;;\"=\"\"1,5\"\"\";\"a\nb\"");
+    }
+
+    @Test
+    void shouldSayThatACellIsCut() {
+        assertThat(Csv.DECIMAL_POINT.row(List.of("x" + "😀".repeat(20_000))))
+                .hasSizeLessThan(32_767)
+                .endsWith("😀 (cut; 40001 characters in all)\"");
+    }
+
+    @Test
+    void shouldHaveAColumnForEachField() {
+        EntryColumns columns =
+                new EntryColumns(List.of("total", "who", "items.sku", "none", "*"), ZoneId.of("Europe/Berlin"));
+        String message =
+                "{\"total\":12.50,\"who\":{\"id\":7,\"name\":\"Zo\\u00eb\"},\"items\":[{\"sku\":1},{\"sku\":2}]}";
+        Entry entry = new Entry(4, 1, 0, 0, "", "order-1", -1, message, Entry.Kind.MESSAGE, "payments");
+
+        assertThat(columns.headings())
+                .containsExactly(
+                        "offset",
+                        "time (Europe/Berlin)",
+                        "stream",
+                        "writer",
+                        "total",
+                        "who",
+                        "items.sku",
+                        "none",
+                        "message");
+        assertThat(columns.cells(entry))
+                .containsExactly(
+                        "4",
+                        "1970-01-01 01:00:00",
+                        "order-1",
+                        "payments",
+                        "12.50",
+                        "id: 7 | name: Zoë",
+                        "1 | 2",
+                        "",
+                        message);
+        assertThat(columns.cells(entry.erased()).subList(3, 9)).containsOnly("", EntryColumns.ERASED);
+    }
+}
