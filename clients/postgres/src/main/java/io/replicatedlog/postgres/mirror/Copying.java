@@ -7,7 +7,6 @@ import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
-import io.replicatedlog.client.UnavailableException;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.postgres.Database;
@@ -24,17 +23,15 @@ final class Copying {
     /** One statement ends with the entry that reaches this size. */
     private static final long STATEMENT_CHARACTERS = 1 << 20;
 
-    private static final int FIRST_PAGE_ENTRIES = 100;
+    private static final int PAGE_ENTRIES = 10_000;
 
-    /** Only beside a smaller page does the heap have room for the next one. */
-    private static final long SMALL_PAGE_CHARACTERS = 5 << 20;
+    /** The heap holds two pages. JSON can need six times the size of a message. */
+    private static final int PAGE_BYTES = 1 << 20;
 
     private final Feed feed;
     private final Database database;
     private final MirrorTable table;
     private final Mirror.Settings settings;
-
-    private int pageEntries = FIRST_PAGE_ENTRIES;
 
     /** Halved by a failed statement, to find its entry. */
     private int statementEntries = Integer.MAX_VALUE;
@@ -55,7 +52,7 @@ final class Copying {
 
     /** @param feed with its erasures */
     Copying(Feed feed, Database database, MirrorTable table, Mirror.Settings settings) {
-        this.feed = feed;
+        this.feed = feed.withPageBytes(PAGE_BYTES);
         this.database = database;
         this.table = table;
         this.settings = settings;
@@ -96,30 +93,15 @@ final class Copying {
 
     /** A level below linearizable would let a node that is cut off hold the table back. */
     private FeedPage read(Bookmark from, boolean waits) {
-        FeedPage page;
-        try {
-            page = answer(takeAhead(from)
-                    .orElseGet(() -> waits
-                            ? feed.poll(from, pageEntries, Level.LINEARIZABLE)
-                            : feed.read(from, pageEntries, Level.LINEARIZABLE)));
-        } catch (UnavailableException e) {
-            if (pageEntries == 1) {
-                throw e;
-            }
-            pageEntries = 1; // large messages may have made the page too big for the network or the heap
-            return read(from, waits);
-        }
+        FeedPage page = answer(takeAhead(from)
+                .orElseGet(() -> waits
+                        ? feed.poll(from, PAGE_ENTRIES, Level.LINEARIZABLE)
+                        : feed.read(from, PAGE_ENTRIES, Level.LINEARIZABLE)));
         if (from.offset() == 0 && page.start() > 0) { // from 0, the log reports no trim of a stream without entries
             throw Mirror.trimmed(from, page.start(), null);
         }
-        boolean isFull = page.entries().size() >= pageEntries;
-        pageEntries = settings.pageEntries().applyAsInt(page);
-        if (isFull
-                && page.entries().stream()
-                                .mapToLong(entry -> entry.message().length())
-                                .sum()
-                        < SMALL_PAGE_CHARACTERS) {
-            ahead = Optional.of(new Ahead(page.next(), feed.read(page.next(), pageEntries, Level.LINEARIZABLE)));
+        if (page.hasMore()) {
+            ahead = Optional.of(new Ahead(page.next(), feed.read(page.next(), PAGE_ENTRIES, Level.LINEARIZABLE)));
         }
         return page;
     }

@@ -17,7 +17,6 @@ import io.replicatedlog.postgres.mirror.MirrorTable.State;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 
 /**
  * Keeps a table equal to the unerased entries below its position. The position is in the same database, and moves by compare-and-set
@@ -34,9 +33,6 @@ public final class Mirror implements Work {
     private final Copying copying;
     private final Report report;
 
-    /** Set until the rebuild that the settings ask for is done. */
-    private boolean mustRebuild;
-
     /** As last seen in the database. */
     private Optional<State> known = Optional.empty();
 
@@ -45,14 +41,8 @@ public final class Mirror implements Work {
      * @param consumer the name under which the mirror shows itself
      * @param rebuild empty for none
      * @param waits false to end at the end of the log
-     * @param pageEntries gives the limit of the page after this one
      */
-    public record Settings(
-            String streams,
-            String consumer,
-            Optional<Rebuild.Trimmed> rebuild,
-            boolean waits,
-            ToIntFunction<FeedPage> pageEntries) {}
+    public record Settings(String streams, String consumer, Optional<Rebuild.Trimmed> rebuild, boolean waits) {}
 
     public Mirror(LogClient log, Database database, Schema schema, Settings settings, Consumer<String> notes) {
         this.feed = log.feed(settings.streams()).withErasures();
@@ -63,16 +53,14 @@ public final class Mirror implements Work {
         this.table = new MirrorTable(database, schema, schema);
         this.copying = new Copying(feed, database, table, settings);
         this.report = new Report(log, settings.consumer(), notes);
-        this.mustRebuild = settings.rebuild().isPresent();
     }
 
     @Override
     public void start() throws SQLException {
         table.require();
         answer(feed.readEnd(Level.LINEARIZABLE));
-        if (mustRebuild) {
+        if (settings.rebuild().isPresent()) {
             new Rebuild(feed, database, schema, settings).run(settings.rebuild().orElseThrow(), notes);
-            mustRebuild = false;
         }
     }
 
