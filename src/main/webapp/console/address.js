@@ -1,26 +1,29 @@
 // The address of a view, after the # of the URL, such as #entries?stream=order-17. It has no token, and the node never sees it.
 
+import { element } from './page.js';
+
 /** The anchors of the page in earlier releases. */
 const FORMER = { tail: 'entries', events: 'cluster' };
 
-export const VIEWS = ['entries', 'consumers', 'cluster'];
+export const VIEWS = ['overview', 'entries', 'consumers', 'cluster'];
 
 /**
  * @param {string} byDefault the view of an address that names none
- * @returns {{ view: string, parameters: Record<string, string> }}
+ * @returns {{ view: string, parameters: Record<string, any> }} `where` is a list; the others are texts
  */
 export function current(byDefault) {
   const [name, query] = location.hash.slice(1).split(/\?(.*)/s);
   const view = VIEWS.includes(name) ? name : Object.hasOwn(FORMER, name) ? FORMER[name] : byDefault;
-  return { view, parameters: Object.fromEntries(new URLSearchParams(query)) };
+  const given = new URLSearchParams(query);
+  return { view, parameters: { ...Object.fromEntries(given), where: given.getAll('where') } };
 }
 
 /**
  * @param {string} view
- * @param {Record<string, string | number>} parameters empty ones are left out
+ * @param {Record<string, string | number | string[]>} parameters empty ones are left out
  */
 export function address(view, parameters = {}) {
-  const query = Object.entries(parameters).filter(([, value]) => value !== '')
+  const query = Object.entries(parameters).flatMap(([name, values]) => [values].flat().map((value) => [name, value])).filter(([, value]) => value !== '')
     .map(([name, value]) => `${name}=${encodeURIComponent(value).replaceAll('%3A', ':')}`).join('&');
   return `#${view}${query && `?${query}`}`;
 }
@@ -28,8 +31,8 @@ export function address(view, parameters = {}) {
 /**
  * @param {string} text
  * @param {string} view
- * @param {Record<string, string | number>} parameters
+ * @param {Record<string, string | number | string[]>} parameters
  */
 export function link(text, view, parameters, className = '') {
-  return Object.assign(document.createElement('a'), { textContent: text, href: address(view, parameters), className });
+  return Object.assign(element('a', className, text), { href: address(view, parameters) });
 }

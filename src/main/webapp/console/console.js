@@ -7,14 +7,15 @@ import { ClusterView } from './cluster-view.js';
 import { ConsumersView } from './consumers-view.js';
 import { EntriesView } from './entries-view.js';
 import { nodesOf } from './nodes.js';
-import { $, field, host, say, time } from './page.js';
+import { OverviewView } from './overview-view.js';
+import { $, entitle, field, host, say, time } from './page.js';
 import { Rights } from './rights.js';
 import { drawHealth, drawLost, drawTrouble } from './state.js';
 
 const QUIET_MS = 1000;
 const MOVING_MS = 250;
 
-const views = { entries: new EntriesView(), consumers: new ConsumersView(), cluster: new ClusterView() };
+const views = { overview: new OverviewView(), entries: new EntriesView(), consumers: new ConsumersView(), cluster: new ClusterView() };
 const appended = new Append(() => lookIn(0));
 
 /** The last state that the node has sent; null before the first, and while the node refuses the token. */
@@ -86,6 +87,7 @@ function show() {
   drawHealth(told ?? cluster, nodes);
   drawCaller(cluster.caller);
   appended.show(cluster, nodes);
+  views.overview.draw(told ?? cluster);
   views.cluster.draw(cluster, told, nodes, appended.last?.offset ?? null);
 }
 
@@ -103,6 +105,7 @@ function drawCaller(caller) {
 function route() {
   const { view, parameters } = current(cluster?.caller ? 'entries' : 'cluster');
   $('confirm').close();
+  entitle('subject', parameters.name || $(`to-${view}`).textContent);
   for (const name of VIEWS) {
     const isShown = cluster !== null && name === view;
     views[name].hide();
@@ -133,4 +136,8 @@ addEventListener('hashchange', () => {
   if (cluster) show();
 });
 
-look();
+if (AbortSignal.timeout) look();
+else {
+  $('may-be-lost').hidden = false;
+  say($('may-be-lost'), 'This browser is too old for the console, which needs Safari 16, Firefox 100 or Chrome 103.');
+}

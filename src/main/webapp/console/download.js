@@ -1,54 +1,62 @@
-// Saves a selection as NDJSON, the oldest entry first. An answer that breaks off gives no file.
+// Saves a selection as NDJSON or CSV, the oldest entry first. The node writes both. An answer that breaks off gives no file.
 
-import { call } from './api.js';
+import { call, json } from './api.js';
 import { element, number } from './page.js';
 
 /** The browser holds the file until it is complete. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
+const [QUOTE, LINE_FEED] = [34, 10];
+
+/** @typedef {import('./selection.js').Selection} Selection */
+
 /**
- * @param {import('./selection.js').Selection} selection
+ * @param {Selection} selection
+ * @param {import('./selection.js').Parameters | null} csv the parameters of that format; null for NDJSON
  * @param {AbortSignal} signal
  * @param {(text: string) => void} report receives the progress, and the result
  */
-export async function download(selection, signal, report) {
-  const ending = new AbortController();
+export async function download(selection, csv, signal, report) {
   /** @type {Blob[]} */
   const parts = [];
-  let [count, bytes, rest] = [0, 0, ''];
+  let [count, bytes, isQuoted] = [csv ? -1 : 0, 0, false]; // CSV has a line of headings, and line ends inside quotes
   try {
     report('Downloading …');
-    const answer = await call(selection.path(selection.range), {
-      signal: AbortSignal.any([signal, ending.signal]), headers: { Accept: 'application/x-ndjson' },
-    });
-    const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+    const answer = await call(selection.path({ ...selection.whole, ...csv }), { signal, headers: { Accept: 'application/x-ndjson' } });
+    const reader = answer.body.getReader();
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-      const lines = (rest + chunk.value).split('\n');
-      rest = lines.pop();
-      const kept = lines.filter((line) => line && isSelected(selection, JSON.parse(line)));
-      parts.push(new Blob(kept.map((line) => `${line}\n`)));
-      count += kept.length;
-      bytes += parts.at(-1).size;
-      if (bytes > MAX_BYTES) throw new Error('the selection has more than 256 MiB. Choose a shorter time, or use "replicated-log read --json"');
-      report(`Downloading … ${number.format(count)} entries`);
+      for (const byte of chunk.value) {
+        if (byte === QUOTE && csv) isQuoted = !isQuoted;
+        if (byte === LINE_FEED && !isQuoted) count++;
+      }
+      parts.push(new Blob([chunk.value]));
+      bytes += chunk.value.length;
+      if (bytes > MAX_BYTES) {
+        await reader.cancel();
+        throw new Error('the selection has more than 256 MiB. Choose a shorter time, or use "replicated-log read"');
+      }
+      report(`Downloading … ${number.format(Math.max(0, count))} entries`);
     }
-    if (rest) throw new Error('the answer broke off');
-    const name = `${[selection.stream.replace('*', 'all') || 'log', selection.by, selection.since, selection.until].filter(Boolean).join('_').replaceAll(':', '')}.ndjson`;
-    if (count > 0) save(new Blob(parts, { type: 'application/x-ndjson' }), name);
-    const trimmed = answer.headers.has('Log-Trimmed') ? ' Older entries were trimmed.' : '';
-    report(count > 0 ? `Saved ${number.format(count)} ${count === 1 ? 'entry' : 'entries'} as ${name}.${trimmed}` : 'No entry matches, so there is no file.');
+    const lacks = (await isTrimmed(selection) ? ' Older entries were trimmed.' : '') + (answer.headers.has('Log-Erased') ? ' Erased entries are left out.' : '');
+    const name = `${nameOf(selection)}.${csv ? 'csv' : 'ndjson'}`;
+    if (count > 0) save(new Blob(parts, { type: answer.headers.get('Content-Type') }), name);
+    report((count > 0 ? `Saved ${number.format(count)} ${count === 1 ? 'entry' : 'entries'} as ${name}.` : 'No entry matches, so there is no file.') + lacks);
   } catch (error) {
-    ending.abort();
     report(signal.aborted ? 'The download was cancelled.' : `Nothing was saved: ${error.message}`);
   }
 }
 
-/**
- * @param {import('./selection.js').Selection} selection
- * @param {import('./selection.js').Entry} entry
- */
-function isSelected(selection, entry) {
-  return selection.has(entry) && (selection.offset === '' || entry.offset <= Number(selection.offset));
+/** Returns whether the selection begins among entries that are trimmed. @param {Selection} selection */
+async function isTrimmed(selection) {
+  const at = selection.range.since ?? new Date(0).toISOString();
+  const { start, next, trimmed, end } = await json(selection.path({ since: at, until: at, limit: 1, where: [], contains: '', by: '' }));
+  return trimmed === true || (end !== undefined && start > 0 && next <= start); // only one stream has no end, and knows its loss
+}
+
+/** @param {Selection} selection */
+function nameOf({ stream, by, since, until }) {
+  const days = [since, until].filter(Boolean).map((at) => new Date(at).toLocaleDateString('sv')); // this language writes 2026-12-24
+  return [stream.replace('*', 'all') || 'log', by, ...days].filter(Boolean).join('_').replace(/[^\p{L}\p{N}_.-]/gu, '');
 }
 
 /**

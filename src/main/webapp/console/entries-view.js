@@ -4,19 +4,14 @@ import { address, link } from './address.js';
 import { copy, copyText } from './curl.js';
 import { download } from './download.js';
 import { Feed } from './feed.js';
-import { $, element, field, say } from './page.js';
+import { FilterForm } from './filter-form.js';
+import { $, element, entitle, field, say } from './page.js';
+import { rememberedPlace, rememberPlace, returnTo } from './place.js';
 import { OF_CONSUMER, Rights } from './rights.js';
+import { keepReachable, listenToKeys } from './row-keys.js';
 import { Selection } from './selection.js';
+import { SpreadsheetDialog } from './spreadsheet.js';
 import { streamsWith } from './streams.js';
-
-const TIMES = ['since', 'until'];
-const TEXTS = ['stream', 'by', 'text', 'offset'];
-
-/** The value of a field for a local time. @param {string} at */
-function local(at) {
-  const ms = Date.parse(at);
-  return Number.isNaN(ms) ? '' : new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString().slice(0, 19).replace(/:00$/, '');
-}
 
 export class EntriesView {
   /** @type {Feed | null} */
@@ -25,79 +20,88 @@ export class EntriesView {
   #selection = new Selection({});
   #downloading = new AbortController();
   #listings = 0;
+  #form = new FilterForm(() => this.#submit());
+  #spreadsheet = new SpreadsheetDialog((csv) => this.#download(csv));
+
+  /** @type {Set<string>} the paths in the messages that were loaded last */
+  #paths = new Set();
 
   /** The addresses of the last download, and of the last step to older entries. */
   #downloaded = '';
   #paged = '';
 
   constructor() {
-    for (const zone of document.querySelectorAll('.zone')) say(zone, `(${Intl.DateTimeFormat().resolvedOptions().timeZone})`);
-    $('filter').addEventListener('submit', (event) => {
-      event.preventDefault();
-      this.#submit();
-    });
-    $('positions').addEventListener('change', () => this.#submit());
+    history.scrollRestoration = 'manual';
+    listenToKeys();
+    addEventListener('click', ({ target }) => this.#feed && /** @type {Element} */ (target).closest('a') && rememberPlace(/** @type {Element} */ (target)));
     $('stream').addEventListener('input', () => this.#listStreams(field('stream').value.trim().replace('*', '')));
     $('pause').addEventListener('click', () => this.#pause(!this.#feed?.isPaused));
     // An open row must not move away under the reader.
-    $('entries').addEventListener('click', ({ target }) => /** @type {Element} */ (target).matches('button') && this.#pause(true));
+    $('entries').addEventListener('click', ({ target }) => /** @type {Element} */ (target).closest('button') && this.#pause(true));
     $('older').addEventListener('click', () => {
       if (this.#feed.isFull) location.hash = this.#paged = address('entries', { ...this.#selection, offset: this.#feed.older });
       else this.#feed.loadOlder();
     });
-    $('download').addEventListener('click', () => {
-      this.#submit();
-      this.#downloading.abort();
-      this.#downloading = new AbortController();
-      const typed = this.#typed();
-      this.#downloaded = location.hash;
-      if (!typed.fault) download(typed, this.#downloading.signal, (text) => say($('downloaded'), text));
+    $('download').addEventListener('click', () => this.#submit() && this.#download(null));
+    $('download-csv').addEventListener('click', () => {
+      const before = location.hash;
+      if (!this.#submit()) return;
+      this.#spreadsheet.open();
+      if (location.hash === before) this.#spreadsheet.offer(this.#paths);
     });
     $('copy-link').addEventListener('click', async () => {
       say($('downloaded'), await copyText(field('entries-command'), location.href) ? 'The link is copied.' : 'Copy the selected link.');
     });
     $('entries-curl').addEventListener('click', () => {
-      copy(field('entries-command'), this.#selection.path(this.#selection.range), "-H 'Accept: application/x-ndjson'");
+      copy(field('entries-command'), this.#selection.path(this.#selection.whole), "-H 'Accept: application/x-ndjson'");
     });
   }
 
-  #typed() {
-    return new Selection({
-      ...Object.fromEntries(TEXTS.map((name) => [name, field(name).value.trim()])),
-      ...Object.fromEntries(TIMES.map((name) => [name, this.#time(name)])),
-      positions: field('positions').checked ? 'show' : '',
-    });
-  }
-
-  /** A field that was not edited keeps its time: the field has no milliseconds, and one hour of the year occurs twice. @param {string} name */
-  #time(name) {
-    const { value } = field(name);
-    return value === local(this.#selection[name]) ? this.#selection[name] : value && new Date(value).toISOString().replace('.000', '');
-  }
-
+  /** @returns {boolean} whether the form has a valid selection */
   #submit() {
-    location.hash = address('entries', { ...this.#typed() });
+    const typed = this.#form.typed(this.#paths);
+    if (typed === null) return false;
+    rememberPlace($('filter'));
+    this.#selection = typed;
+    this.#form.show(typed);
+    location.hash = address('entries', { ...typed });
+    return !typed.fault;
+  }
+
+  /** @param {import('./selection.js').Parameters | null} csv */
+  #download(csv) {
+    this.#downloading.abort();
+    this.#downloading = new AbortController();
+    this.#downloaded = location.hash;
+    const stream = this.#selection.stream || this.#defaultStream();
+    download(new Selection({ ...this.#selection, stream }), csv, this.#downloading.signal, (text) => say($('downloaded'), text));
+  }
+
+  /** The whole log, or else the first streams that the token may read. */
+  #defaultStream() {
+    const own = this.#rights.patterns('reader').filter((pattern) => !OF_CONSUMER.test(pattern) && this.#rights.may('reader', pattern));
+    return this.#rights.has('log-reader') ? '' : own[0] ?? '';
   }
 
   /**
-   * @param {Record<string, string>} parameters
+   * @param {Record<string, any>} parameters
    * @param {Rights} rights
    */
   show(parameters, rights) {
     this.#rights = rights;
-    const own = rights.patterns('reader').filter((pattern) => !OF_CONSUMER.test(pattern) && rights.may('reader', pattern));
-    const selection = new Selection({ ...parameters, stream: parameters.stream || (rights.has('log-reader') ? '' : own[0] ?? '') });
-    for (const name of TEXTS) field(name).value = selection[name];
-    for (const name of TIMES) field(name).value = local(selection[name]);
-    field('positions').checked = selection.positions !== '';
+    const selection = new Selection({ ...parameters, stream: parameters.stream || this.#defaultStream() });
+    this.#form.show(selection);
+    if (selection.title) entitle('subject', selection.title);
     $('entries-command').hidden = true;
     if (location.hash !== this.#downloaded) say($('downloaded'), '');
     this.#selection = selection;
     this.#listStreams(selection.stream.replace('*', ''));
-    this.#load();
+    if (!rememberedPlace()) scrollTo(0, 0);
+    this.#load(rememberedPlace());
   }
 
-  #load() {
+  /** @param {import('./place.js').Place | null} place */
+  #load(place = null) {
     this.hide();
     $('entries').replaceChildren();
     const { stream, fault } = this.#selection;
@@ -109,7 +113,11 @@ export class EntriesView {
     }
     const feed = new Feed(this.#selection, $('entries'), () => feed === this.#feed && this.#draw(), () => feed === this.#feed && this.#load());
     this.#feed = feed;
-    feed.start(this.#rights.may('reader', 'log:erasures'), location.hash !== this.#paged);
+    const opensFirst = this.#selection.offset !== '' && location.hash !== this.#paged;
+    feed.start(this.#rights.may('reader', 'log:erasures'), place?.oldest, () => {
+      if (place) returnTo(place);
+      else if (opensFirst) $('entries').querySelector(`[data-offset="${this.#selection.offset}"]`)?.querySelector('button')?.click();
+    });
   }
 
   hide() {
@@ -125,7 +133,10 @@ export class EntriesView {
   }
 
   #draw() {
-    const { state, hasOlder, isPaused, selection } = this.#feed;
+    const { state, hasOlder, isPaused, selection, paths } = this.#feed;
+    if (paths.size > 0) this.#paths = paths;
+    this.#spreadsheet.offer(paths);
+    keepReachable();
     say($('entries-state'), state);
     $('older').hidden = !hasOlder;
     $('pause').hidden = !selection.isOpenEnded;
@@ -148,7 +159,7 @@ export class EntriesView {
       .filter((stream) => this.#rights.may('reader', stream));
     const more = Object.assign(element('button', '', 'More streams'), { type: 'button', onclick: () => this.#listStreams(prefix, next) });
     $('streams').replaceChildren(...offered.map((stream) => {
-      const choice = link(stream || 'The whole log', 'entries', { ...this.#selection, stream, offset: '' });
+      const choice = link(stream || 'All streams', 'entries', { ...this.#selection, stream, offset: '' });
       if (stream === this.#selection.stream) choice.setAttribute('aria-current', 'true');
       return choice;
     }), ...(next ? [more] : []));

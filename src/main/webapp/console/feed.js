@@ -1,7 +1,7 @@
 // Loads the rows of one selection: backwards in pages, and forwards as entries arrive.
 
 import { call, json, Refused } from './api.js';
-import { number, time } from './page.js';
+import { number } from './page.js';
 import { applyErasure, row } from './rows.js';
 
 /** @typedef {import('./selection.js').Entry} Entry */
@@ -9,6 +9,10 @@ import { applyErasure, row } from './rows.js';
 /** The rows that one step adds. */
 const STEP = 100;
 const MAX_ROWS = 1000;
+
+/** The paths that are offered as columns, and the length of one. */
+const MAX_PATHS = 50;
+const MAX_PATH_CHARS = 100;
 
 /** A search pauses after this time, until the reader asks for more. */
 const SEARCH_MS = 10_000;
@@ -36,8 +40,10 @@ export class Feed {
   isTrimmed = false;
   isPaused = false;
   problem = '';
-  #examined = 0;
-  #oldestTime = 0;
+  #lacksErased = false;
+
+  /** @type {Set<string>} of the values in the loaded messages */
+  paths = new Set();
 
   /**
    * @param {import('./selection.js').Selection} selection
@@ -54,12 +60,15 @@ export class Feed {
 
   /**
    * @param {boolean} mayReadErasures
-   * @param {boolean} opensFirst for a link to one entry
+   * @param {number | undefined} oldest the offset down to which rows are loaded at once
+   * @param {() => void} loaded is called when those rows are there
    */
-  async start(mayReadErasures, opensFirst) {
+  async start(mayReadErasures, oldest, loaded) {
     await this.loadOlder();
-    while (this.#head === null && await this.#rests(AGAIN_MS)) await this.loadOlder();
-    if (opensFirst && this.selection.offset) /** @type {HTMLElement} */ (this.#rows.querySelector(`[data-offset="${this.selection.offset}"] button`))?.click();
+    while (this.older === null && await this.#rests(AGAIN_MS)) await this.loadOlder();
+    while (this.hasOlder && this.older >= oldest && !this.isFull && !this.problem && !this.#end.signal.aborted) await this.loadOlder();
+    if (this.#end.signal.aborted) return;
+    loaded();
     if (mayReadErasures) this.#followErasures(this.#head);
     while (this.selection.isOpenEnded && await this.#rests(this.problem ? AGAIN_MS : BETWEEN_POLLS_MS)) {
       if (!this.isPaused && !document.hidden) await this.#attempt(() => this.#loadNewer());
@@ -97,12 +106,26 @@ export class Feed {
 
   /** @param {Record<string, string | number>} parameters */
   async #read(parameters) {
-    const signal = AbortSignal.any([this.#end.signal, AbortSignal.timeout(Number(parameters.waitMs ?? 0) + ANSWER_MS)]);
-    const answer = await call(this.selection.path(parameters), { signal, headers: this.#logId ? { 'Log-Id': this.#logId } : {} });
-    this.#logId = answer.headers.get('Log-Id') ?? '';
-    const page = await answer.json();
-    signal.throwIfAborted();
-    return page;
+    const ending = new AbortController(); // older browsers lack AbortSignal.any
+    const end = () => ending.abort();
+    const timer = setTimeout(end, Number(parameters.waitMs ?? 0) + ANSWER_MS);
+    this.#end.signal.addEventListener('abort', end);
+    try {
+      const answer = await call(this.selection.path(parameters), { signal: ending.signal, headers: this.#logId ? { 'Log-Id': this.#logId } : {} });
+      this.#logId = answer.headers.get('Log-Id') ?? '';
+      const page = await answer.json();
+      this.#end.signal.throwIfAborted();
+      return page;
+    } finally {
+      clearTimeout(timer);
+      this.#end.signal.removeEventListener('abort', end);
+    }
+  }
+
+  /** @param {Entry[]} entries */
+  #rowsOf(entries) {
+    const notePath = (/** @type {string} */ path) => this.paths.size < MAX_PATHS && path.length <= MAX_PATH_CHARS && this.paths.add(path);
+    return entries.map((entry) => row(entry, this.selection, notePath));
   }
 
   async loadOlder() {
@@ -112,19 +135,16 @@ export class Feed {
     const deadline = Date.now() + SEARCH_MS;
     let wanted = STEP;
     await this.#attempt(async () => {
-      for (let limit = STEP; wanted > 0 && Date.now() < deadline && (this.hasOlder || this.older === null); limit = MAX_ROWS) {
-        const from = this.older ?? this.selection.offset;
-        const page = await this.#read({ order: 'newest', limit, ...this.selection.range, ...(from === '' ? {} : { from }) });
-        /** @type {Entry[]} */
-        const found = page.entries.filter((/** @type {Entry} */ entry) => this.selection.has(entry));
-        this.#head ??= page.entries.length > 0 ? page.entries[0].offset + 1 : page.committed;
-        this.#rows.append(...found.slice(0, wanted).map(row));
-        this.older = found.length > wanted ? found[wanted].offset : page.next;
-        this.hasOlder = page.more || found.length > wanted;
+      this.#head ??= (await this.#read({ from: 'end', limit: 1 })).next;
+      while (wanted > 0 && Date.now() < deadline && (this.hasOlder || this.older === null)) {
+        const from = this.older ?? Math.min(this.#head - 1, this.selection.offset === '' ? Infinity : Number(this.selection.offset));
+        const page = await this.#read({ order: 'newest', limit: wanted, from, ...this.selection.range });
+        this.#rows.append(...this.#rowsOf(page.entries));
+        this.older = page.next;
+        this.hasOlder = page.more;
         this.isTrimmed = page.trimmed === true;
-        this.#examined += page.entries.filter((/** @type {Entry} */ entry) => entry.offset > this.older).length;
-        this.#oldestTime = page.entries.at(-1)?.timestamp ?? this.#oldestTime;
-        wanted -= found.length;
+        this.#lacksErased ||= page.erased === true;
+        wanted -= page.entries.length;
         this.#changed();
       }
     });
@@ -138,8 +158,8 @@ export class Feed {
     if (page.entries.length === MAX_ROWS) return this.#reload(); // the newest entries matter more than all of them
     this.#head = page.next;
     const [since, until] = [this.selection.since, this.selection.until].map((at) => Date.parse(at));
-    const isNew = (/** @type {Entry} */ entry) => this.selection.has(entry) && !(entry.timestamp < since || entry.timestamp >= until);
-    this.#rows.prepend(...page.entries.filter(isNew).reverse().map(row));
+    const isNew = (/** @type {Entry} */ entry) => !(entry.timestamp < since || entry.timestamp >= until);
+    this.#rows.prepend(...this.#rowsOf(page.entries.filter(isNew).reverse()));
     while (this.#rows.children.length > MAX_ROWS && !this.isLoading) {
       const last = /** @type {HTMLElement} */ (this.#rows.lastElementChild);
       this.older = Number(last.dataset.offset);
@@ -160,16 +180,16 @@ export class Feed {
 
   /** One line on what is shown. */
   get state() {
-    const { stream, by, text, since, until, offset } = this.selection;
+    const { stream, isSearch, since, until, offset } = this.selection;
     const count = this.#rows.children.length;
-    const searched = (by || text) && this.hasOlder && this.#oldestTime ? `; searched ${number.format(this.#examined)} entries, back to ${time(this.#oldestTime)}` : '';
+    const searched = isSearch && this.hasOlder ? `; searched back to offset ${number.format(this.older + 1)}` : '';
     if (this.problem) return this.problem;
     if (this.isLoading || this.older === null) return `Loading …${searched}`;
-    const none = by || text || since || until || offset || this.hasOlder ? 'No entry matches'
+    const none = isSearch || since || until || offset || this.hasOlder ? 'No entry matches'
       : stream ? `${stream} has no entries${stream.endsWith('*') ? '' : `; ${stream}* shows all streams that start like this`}` : 'The log has no entries yet';
     const shown = count === 0 ? none : `${this.hasOlder ? 'The newest' : count > 1 ? 'All' : ''} ${number.format(count)} ${count === 1 ? 'entry' : 'entries'}`.trim();
     const missing = offset && count > 0 && !this.#rows.querySelector(`[data-offset="${offset}"]`) ? `. Entry ${offset} is not among them` : '';
     const following = !this.selection.isOpenEnded ? '' : this.isPaused ? ' · paused' : ' · following';
-    return `${shown}${offset && count > 0 ? ` up to offset ${offset}` : ''}${searched}${missing}${this.isTrimmed ? '. Older entries were trimmed' : ''}${following}`;
+    return `${shown}${offset && count > 0 ? ` up to offset ${offset}` : ''}${searched}${missing}${this.isTrimmed ? '. Older entries were trimmed' : ''}${this.#lacksErased ? '. Erased entries cannot be searched' : ''}${following}`;
   }
 }

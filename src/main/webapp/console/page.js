@@ -12,17 +12,31 @@ export function host(url) {
   return new URL(url).host;
 }
 
+/** Replaces control characters and overrides of the writing direction by their escapes, as the commands do. Line ends and tabs stay. */
+export function printable(text) {
+  return String(text).replace(/(?![\t\r\n])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, (hidden) => `\\u${hidden.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+const title = { alarm: '', subject: '' };
+
+/** Sets a part of the tab's title: a problem of the cluster, or what the view shows. */
+export function entitle(part, text) {
+  title[part] = printable(text);
+  document.title = [title.alarm, title.subject, 'Replicated Log'].filter(Boolean).join(' · ');
+}
+
 /** Creates an element with text. Text from a node is never parsed as HTML. */
 export function element(name, className = '', text = '') {
   const made = document.createElement(name);
   if (className) made.className = className;
-  made.textContent = text;
+  made.textContent = printable(text);
   return made;
 }
 
 /** Sets a text only if it differs, because screen readers read every change.  */
 export function say(place, text) {
-  if (place.textContent !== text) place.textContent = text;
+  const shown = printable(text ?? '');
+  if (place.textContent !== shown) place.textContent = shown;
 }
 
 /** Shows one child for each item. Reuses the children, so that they keep the focus. */

@@ -1,4 +1,4 @@
-// The entries that an address selects. The node selects by stream and time; the page selects by writer and text.
+// The entries that an address selects. The node applies all of it.
 
 import { OF_CONSUMER } from './rights.js';
 
@@ -13,19 +13,28 @@ import { OF_CONSUMER } from './rights.js';
  * @property {boolean} [erasure]
  */
 
+/** @typedef {Record<string, string | number | string[]>} Parameters */
+
 const STREAMS = /^(?!\.{1,2}$)([\w.~:-]{0,200}\*?)$/;
 
 export class Selection {
-  /** @param {Record<string, string>} parameters of the address */
-  constructor({ stream = '', since = '', until = '', by = '', text = '', positions = '', offset = '' }) {
-    /** A name, or a prefix with *; empty for the whole log. */
+  /** @param {Record<string, any>} parameters of the address */
+  constructor({ stream = '', since = '', until = '', by = '', text = '', where = [], positions = '', offset = '' }) {
+    /** @type {string} a name, or a prefix with *; empty for the whole log */
     this.stream = stream === '*' ? '' : stream;
+    /** @type {string} */
     this.since = since;
+    /** @type {string} */
     this.until = until;
+    /** @type {string} */
     this.by = by;
+    /** @type {string} */
     this.text = text;
+    /** @type {string[]} conditions such as type=refunded */
+    this.where = where;
+    /** @type {string} */
     this.positions = positions;
-    /** The newest entry to show. */
+    /** @type {string} the newest entry to show */
     this.offset = offset;
   }
 
@@ -33,7 +42,7 @@ export class Selection {
   get fault() {
     if (!STREAMS.test(this.stream)) return 'A stream has the characters A-Z a-z 0-9 - _ . ~ : and a prefix ends with *';
     if ([this.since, this.until].some((at) => at && Number.isNaN(Date.parse(at)))) return 'The address has an invalid time';
-    if (Date.parse(this.since) >= Date.parse(this.until)) return '"From" must be earlier than "Before"';
+    if (Date.parse(this.since) >= Date.parse(this.until)) return '"From" must be earlier than "Before". For one day, give the next day as "Before"';
     return /^\d{0,15}$/.test(this.offset) ? '' : 'An offset is a whole number';
   }
 
@@ -42,12 +51,42 @@ export class Selection {
     return this.offset === '' && (this.until === '' || Date.parse(this.until) > Date.now());
   }
 
-  /** @param {Record<string, string | number>} parameters of the read */
+  get isSearch() {
+    return this.by !== '' || this.text !== '' || this.where.length > 0;
+  }
+
+  /** The texts to highlight. */
+  get hits() {
+    return [this.text, ...this.where.map((condition) => condition.slice(condition.indexOf('=') + 1))].filter(Boolean);
+  }
+
+  /** For the title of the tab. */
+  get title() {
+    return [this.stream, this.by && `by ${this.by}`, ...this.where, this.text, this.offset && `offset ${this.offset}`].filter(Boolean).join(', ');
+  }
+
+  /**
+   * The parameters of this address with a further condition, which replaces one of the same path.
+   * @param {string} condition
+   */
+  and(condition) {
+    const start = condition.slice(0, condition.indexOf('=') + 1) || condition;
+    return { ...this, where: [...this.where.filter((other) => !other.startsWith(start)), condition] };
+  }
+
+  /** @param {Parameters} parameters of the read */
   path(parameters) {
     const isOne = this.stream !== '' && !this.stream.endsWith('*');
-    const which = this.stream === '' ? { level: 'committed' } : { ...(isOne ? {} : { prefix: this.stream.slice(0, -1) }), erased: 'show' };
-    const query = new URLSearchParams(Object.entries({ ...which, ...parameters }).map(([name, value]) => [name, String(value)]));
-    return `api/v1/${isOne ? `streams/${this.stream}` : 'entries'}?${query}`;
+    const prefix = this.stream.slice(0, -1);
+    const hasPositions = !isOne && 'consumer:'.startsWith(prefix) && !OF_CONSUMER.test(prefix);
+    const all = {
+      ...(this.stream === '' ? { level: 'committed' } : { prefix: isOne ? '' : prefix, erased: this.isSearch ? '' : 'show' }),
+      where: this.where, contains: this.text, by: this.by, case: this.hits.length > 0 ? 'ignore' : '',
+      positions: hasPositions && !this.positions ? 'hide' : '',
+      ...parameters,
+    };
+    const pairs = Object.entries(all).flatMap(([name, values]) => [values].flat().map((value) => [name, String(value)]));
+    return `api/v1/${isOne ? `streams/${this.stream}` : 'entries'}?${new URLSearchParams(pairs.filter(([, value]) => value !== ''))}`;
   }
 
   /** The range of time, as parameters of a read. */
@@ -55,14 +94,8 @@ export class Selection {
     return Object.fromEntries([['since', this.since], ['until', this.until]].filter(([, at]) => at).map(([name, at]) => [name, new Date(at).toISOString()]));
   }
 
-  /** @param {Entry} entry */
-  has({ stream = '', by = '', message, offset }) {
-    const isHidden = stream.startsWith('consumer:') && !this.positions && !OF_CONSUMER.test(this.stream) && String(offset) !== this.offset;
-    return !isHidden && (this.by === '' || by === this.by) && (this.text === '' || `${stream}\n${message}\n${unescaped(message)}`.toLowerCase().includes(this.text.toLowerCase()));
+  /** The range of time and offsets, for a read that goes forwards. */
+  get whole() {
+    return { ...this.range, before: this.offset && Number(this.offset) + 1 };
   }
-}
-
-/** An opened message shows the characters that JSON has escaped; empty if there are none. @param {string} message */
-function unescaped(message) {
-  return message.includes('\\') ? message.replace(/\\(u[0-9a-fA-F]{4}|["\\/])/g, (escape) => JSON.parse(`"${escape}"`)) : '';
 }

@@ -1,7 +1,7 @@
 // The primary, and problems that need attention.
 
 import { Refused } from './api.js';
-import { $, element, host, list, number, say, span } from './page.js';
+import { $, element, entitle, host, list, number, say, span } from './page.js';
 
 /** Shows the primary, and whether every entry is stored on a majority. */
 export function drawPrimary({ primary, leadership: [last], epoch, quorum, nodes, end, committed }) {
@@ -50,7 +50,7 @@ export function drawLost(error, cluster, since) {
 /** Changes the text only if it differs, so that screen readers read it once. */
 function warn(title, why, elsewhere) {
   const [loud, more, others] = $('trouble').children;
-  document.title = `${title && `${title.toUpperCase()} · `}Replicated Log`;
+  entitle('alarm', title.toUpperCase());
   $('trouble').hidden = !title;
   say(loud, title);
   say(more, title && why);

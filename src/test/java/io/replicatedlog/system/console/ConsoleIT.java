@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -111,7 +112,7 @@ class ConsoleIT {
         page.awaitText("#nodes li:nth-child(2)", "follows");
         page.awaitText("#nodes li:nth-child(3)", "follows");
         await().until(() -> !page.find("#trouble").isDisplayed());
-        assertThat(browser.getTitle()).isEqualTo("Replicated Log");
+        assertThat(browser.getTitle()).isEqualTo("Cluster · Replicated Log");
     }
 
     @Test
@@ -264,7 +265,7 @@ class ConsoleIT {
         page.awaitText("#entries pre", html);
         assertThat(browser.findElements(By.cssSelector("#entries img, #entries b, #entries script")))
                 .isEmpty();
-        assertThat(browser.getTitle()).isEqualTo("Replicated Log");
+        assertThat(browser.getTitle()).isEqualTo("Entries · Replicated Log");
     }
 
     /** @return the offset */
@@ -368,6 +369,7 @@ class ConsoleIT {
         });
     }
 
+    @Gate
     @Test
     void shouldFollowPauseSearchAndGoBack() {
         long first = appendTo("parcel-1", "red apple");

@@ -2,6 +2,7 @@ package io.replicatedlog.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,6 +89,28 @@ record ConsolePage(ChromeDriver browser) {
                 .pollInterval(Duration.ofMillis(100))
                 .ignoreExceptions() // the page may redraw the element meanwhile
                 .until(() -> find(selector).getText(), shown -> shown.contains(text));
+    }
+
+    /** The distance of an element from the top of the window. */
+    int top(String selector) {
+        return ((Number) browser.executeScript("return arguments[0].getBoundingClientRect().top", find(selector)))
+                .intValue();
+    }
+
+    /** Runs axe-core on the present view, light and dark. {@code .ci/run --full} installs that program. */
+    void requireAccessible() throws IOException {
+        Path axe = Path.of(".ci/console/node_modules/axe-core/axe.min.js");
+        assumeTrue(Files.exists(axe), "needs npm ci in .ci/console");
+        browser.executeScript(Files.readString(axe));
+        for (String theme : List.of("dark", "light")) {
+            prefer(theme);
+            assertThat(
+                            (List<?>)
+                                    browser.executeScript(
+                                            "return axe.run().then(({ violations }) => violations.map(({ id, nodes }) => `${id}: ${nodes[0].html}`))"))
+                    .as(browser.getCurrentUrl() + ", " + theme)
+                    .isEmpty();
+        }
     }
 
     void asPhone(Runnable test) {

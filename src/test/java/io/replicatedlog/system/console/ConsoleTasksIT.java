@@ -1,6 +1,7 @@
 package io.replicatedlog.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.client.LogClient;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
@@ -92,8 +94,8 @@ class ConsoleTasksIT {
         append(
                 "orders",
                 order,
-                "{\"type\":\"placed\",\"customer\":\"customer-%d\",\"items\":[{\"product\":\"lamp\",\"count\":%d}],\"total\":%d.50}"
-                        .formatted(number % 7, 1 + number % 3, 24 * (1 + number % 3)));
+                "{\"type\":\"placed\",\"correlationId\":\"order-%d\",\"customer\":\"customer-%d\",\"items\":[{\"product\":\"lamp\",\"count\":%d}],\"total\":%d.50}"
+                        .formatted(number, number % 7, 1 + number % 3, 24 * (1 + number % 3)));
         append(
                 "orders",
                 "audit-orders",
@@ -144,8 +146,10 @@ class ConsoleTasksIT {
         enterAsAdministrator("");
         page.awaitText("#entries", "too late");
 
-        page.fill("#since", since);
-        page.fill("#until", until);
+        page.fill("#since", since.toLocalDate());
+        page.fill("#since-time", since.toLocalTime());
+        page.fill("#until", until.toLocalDate());
+        page.fill("#until-time", until.toLocalTime());
         page.find("#by").sendKeys("orders");
         page.click("#download");
 
@@ -165,6 +169,135 @@ class ConsoleTasksIT {
         Instant second = Instant.now().plusSeconds(1).truncatedTo(ChronoUnit.SECONDS);
         await().until(() -> Instant.now().isAfter(second));
         return LocalDateTime.ofInstant(second, ZoneId.systemDefault());
+    }
+
+    @Test
+    void shouldFindByAValueAnIdAndAPastedLine() {
+        long placed =
+                append("orders", "order-17", "{\"type\":\"placed\",\"id\":\"e-1\",\"correlationId\":\"order-17\"}");
+        long billed = append(
+                "billing",
+                "invoice-3",
+                "{\"type\":\"billed\",\"correlationId\":\"order-17\",\"to\":{\"name\":\"Zo\\u00eb\"}}");
+        long other = append("billing", "invoice-4", "{\"type\":\"billed\",\"correlationId\":\"order-170\"}");
+        enterAsAdministrator("");
+
+        page.click("#entries li:first-child .type");
+        page.awaitOffsets(other, billed);
+        assertThat(browser.getTitle()).isEqualTo("type=billed · Replicated Log");
+        assertThat(page.find("#entries mark").getText()).isEqualTo("billed");
+        assertThat(page.find("#entries li:last-child .message").getText()).startsWith("…\"to\":");
+        page.click("#entries-curl");
+        assertThat(page.find("#entries-command").getDomProperty("value")).contains("where=type%3Dbilled");
+
+        page.click("#entries li:last-child .message");
+        page.click("#entries pre a.id");
+        page.awaitOffsets(billed, placed);
+
+        page.find("#text").clear();
+        page.find("#text").sendKeys("\"name\": \"Zoë\"", Keys.ENTER);
+        page.awaitOffsets(billed);
+        page.awaitText("#conditions", "to.name=Zoë");
+        page.click("#entries .message");
+        page.look("search");
+        browser.setPermission("clipboard-read", "granted");
+        page.click("#entries .copy");
+        page.awaitText("#entries .copy", "Copied");
+        assertThat(browser.executeScript("return navigator.clipboard.readText()"))
+                .asString()
+                .endsWith("\"Zo\\u00eb\"}}");
+        page.click("#conditions a");
+        page.awaitOffsets(other, billed, placed);
+        page.click("#entries li:first-child .by");
+        page.awaitOffsets(other, billed);
+        page.click("#conditions .clear");
+        page.awaitOffsets(other, billed, placed);
+    }
+
+    @Test
+    void shouldTakeADateForMidnightAndDownloadTheChosenColumns(@TempDir Path downloads) throws IOException {
+        append("payments", "order-1", "{\"type\":\"paid\",\"name\":\"=Zoë\\n\",\"amount\":12.50}");
+        append("payments", "consumer:c", "{\"deleted\":true}");
+        append("orders", "order-1", "{\"type\":\"placed\"}");
+        browser.executeCdpCommand(
+                "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", downloads.toString()));
+        enterAsAdministrator("#entries?by=payments");
+        page.awaitText("#entries-state", "1 entry");
+
+        page.find("#period").sendKeys("Last m");
+        page.awaitText("#entries-state", "No entry matches");
+        assertThat(page.find("#until").getDomProperty("value"))
+                .isEqualTo(LocalDate.now().withDayOfMonth(1).toString());
+        page.fill("#until", LocalDate.now().plusDays(2));
+        page.click("#download-csv");
+        page.click("#fields [value=type]");
+        page.look("spreadsheet");
+        page.click("#spreadsheet [value=confirmed]");
+
+        page.awaitText("#downloaded", "Saved 1 entry as log_payments_");
+        Path file = downloads.resolve(page.find("#downloaded").getText().replaceAll(".* as |\\.$", ""));
+        await().until(() -> Files.exists(file));
+        assertThat(Files.readString(file))
+                .startsWith("\uFEFF\"offset\",")
+                .contains("\"writer\",\"name\",\"amount\"\r\n")
+                .endsWith(",\"order-1\",\"payments\",\"'=Zoë\n\",12.50\r\n");
+    }
+
+    @Test
+    void shouldKeepThePlaceNeedFewKeysAndShowEntriesFirstOnAPhone() {
+        primary.admin().post("/api/v1/streams/order-1", "{\"messages\":[\"1\u202E23\",\" \"],\"w\":3}");
+        primary.admin().post("/api/v1/append", io.replicatedlog.system.fixture.LogClient.bulk("newer", 250, 3));
+        browser.executeCdpCommand("Page.addScriptToEvaluateOnNewDocument", Map.of("source", "delete AbortSignal.any"));
+        enterAsAdministrator("");
+        page.awaitText("#entries-state", "The newest 100");
+
+        page.press("j", Keys.END, Keys.ARROW_DOWN, Keys.ENTER);
+        page.awaitText("#entries-state", "The newest 200");
+        page.press(Keys.ENTER);
+        page.awaitText("#entries li:last-child", "1\\u202e23");
+        page.press("j", Keys.END);
+        int top = page.top("#entries li:last-child");
+        page.click("#entries li:last-child .stream");
+        page.awaitOffsets(1L, 0L);
+        browser.navigate().back();
+
+        page.awaitText("#entries-state", "All 252");
+        await().untilAsserted(
+                        () -> assertThat(page.top("#entries li:last-child")).isCloseTo(top, within(2)));
+        page.asPhone(() -> {
+            browser.get(secondary.url() + "/#entries?stream=order-1");
+            page.awaitOffsets(1L, 0L);
+            assertThat(page.top("#entries li")).isBetween(0, 400);
+        });
+    }
+
+    @Test
+    void shouldGiveAnOverviewAndHaveNoFindingOfAxe() throws IOException {
+        for (int number = 1; number < 9; number++) {
+            order(number);
+        }
+        append("orders", "order-1", " ");
+        append("billing", "consumer:billing", "{\"streams\":\"order-*\",\"next\":0}");
+        page.open(secondary.url());
+        page.awaitText("#token-form", "requires a bearer token");
+        page.requireAccessible();
+        enterAsAdministrator("#overview");
+
+        page.awaitText("#traffic-state", "The newest 25 entries");
+        page.awaitText("#kinds", "order-* 17 orders, payments");
+        page.awaitText("#size", "KiB on localhost");
+        page.look("overview");
+        page.requireAccessible();
+        page.click("#to-entries");
+        page.click("#entries li:nth-child(2) .message");
+        page.click("#open-append");
+        page.requireAccessible();
+        page.click("#to-consumers");
+        page.awaitText("#consumers-table", "billing");
+        page.requireAccessible();
+        page.click("#to-cluster");
+        page.awaitText("#lead", "is the primary");
+        page.requireAccessible();
     }
 
     @Test
@@ -254,7 +387,7 @@ class ConsoleTasksIT {
 
         page.awaitOffsets(paid, paid - 2);
         page.awaitText("#caller", "<b>support");
-        assertThat(page.find("#streams").getText()).doesNotContain("audit", "whole log");
+        assertThat(page.find("#streams").getText()).doesNotContain("audit", "All streams");
         assertThat(page.find("#open-append").isDisplayed()).isFalse();
         browser.get(secondary.url() + "/#entries?stream=audit-orders");
         page.awaitText("#entries-state", "Your token may not read audit-orders");
