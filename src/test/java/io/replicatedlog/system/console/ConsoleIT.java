@@ -283,8 +283,8 @@ class ConsoleIT {
         appendTo("consumer:wrong", "hello");
         page.click("#to-consumers");
 
-        page.awaitText("tbody", "tickets none none ticket-* " + next + " <b>a/1");
-        page.awaitText("tbody", "invalid position: not a JSON object");
+        page.awaitText("#consumers-table tbody", "tickets none none ticket-* " + next + " <b>a/1");
+        page.awaitText("#consumers-table tbody", "invalid position: not a JSON object");
 
         long unread = appendTo("ticket-2", "unread");
         appendTo("failed:tickets", "{}");
@@ -297,7 +297,9 @@ class ConsoleIT {
                 "{\"streams\":\"ticket-*\",\"next\":" + next
                         + ",\"owner\":\"a\",\"waiting\":\"<b>down\",\"lostBelow\":1,\"own\":7}");
         page.awaitText("tbody .problem", "waits for its handler: <b>down");
-        assertThat(page.find("tbody").getText()).contains("may have lost").doesNotContain("wrong");
+        assertThat(page.find("#consumers-table tbody").getText())
+                .contains("may have lost")
+                .doesNotContain("wrong");
 
         page.click("tbody .failed a");
         page.awaitText("#failed", "names no entry");
