@@ -299,6 +299,17 @@
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- Deprecated methods must keep working, so tests call them. -->
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:-deprecation</arg>
+              </compilerArgs>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
       <!-- This POM shares the folder "target" with the server, so `mvn failsafe:integration-test` would run the server's tests twice. -->

@@ -21,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A client of the replicated log: appends messages, and reads and follows the log. The log stores each message once and
@@ -190,6 +191,28 @@ public class LogClient implements AutoCloseable {
      */
     public CompletionStage<Appended> appendAll(AtomicAppend append, AppendOptions options) {
         return writer.append(append, forWholeLog(options));
+    }
+
+    /**
+     * Reads up to 64 streams, and appends what a function decides from their entries. If another writer was faster, reads the new
+     * entries, and calls the function again, until the client's time-out:
+     *
+     * <pre>{@code
+     * log.decide(List.of("stock-1", "stock-2"), new DecideOptions(), streams -> streams.values().stream().allMatch(Stock::hasOne)
+     *         ? new AtomicAppend().add("stock-1", "-1").add("stock-2", "-1")
+     *         : new AtomicAppend());
+     * }</pre>
+     *
+     * @param decision gets the entries of each stream, and runs on the client's executor
+     * @return empty if the function's append has no message. Completes exceptionally with a {@link RefusedException} of the type
+     *     {@code trimmed} or {@code erased} if a stream has lost entries, and with the function's exception
+     * @throws IllegalArgumentException if there is no stream, or the options name another one
+     */
+    public CompletionStage<Optional<Appended>> decide(
+            List<String> streams,
+            DecideOptions options,
+            Function<Map<String, List<FeedEvent.Entry>>, AtomicAppend> decision) {
+        return new Decision(writer, reader, streams, options, decision).start();
     }
 
     private static AppendOptions forWholeLog(AppendOptions options) {
@@ -401,7 +424,9 @@ public class LogClient implements AutoCloseable {
      *
      * @param from the offset of the first entry
      * @param level {@link Level#LOCAL} or {@link Level#COMMITTED}
+     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
      */
+    @Deprecated(since = "0.6.0")
     public Flow.Publisher<LogEvent> follow(long from, Level level) {
         return reader.publisher(() -> new LogEvents(ENTRIES, new DeliveredEntries(from), level));
     }
@@ -416,7 +441,9 @@ public class LogClient implements AutoCloseable {
      *
      * @param after the position of the last entry that the application has read
      * @param level {@link Level#LOCAL} or {@link Level#COMMITTED}
+     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
      */
+    @Deprecated(since = "0.6.0")
     public Flow.Publisher<LogEvent> follow(Position after, Level level) {
         Objects.requireNonNull(after, "after");
         return reader.publisher(() -> new LogEvents(ENTRIES, new DeliveredEntries(after), level));
@@ -436,7 +463,9 @@ public class LogClient implements AutoCloseable {
      *
      * @param handler may block. A handler that throws an exception receives no more events, and {@link Follower#ended}
      *     completes with that exception
+     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
      */
+    @Deprecated(since = "0.6.0")
     public Follower follow(long from, Level level, Consumer<? super LogEvent> handler) {
         return reader.follow(new LogEvents(ENTRIES, new DeliveredEntries(from), level), handler);
     }
@@ -444,7 +473,10 @@ public class LogClient implements AutoCloseable {
     /**
      * Follows the log after a stored position, like {@link #follow(Position, Level)}, and passes the events to a
      * handler, like {@link #follow(long, Level, Consumer)}.
+     *
+     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
      */
+    @Deprecated(since = "0.6.0")
     public Follower follow(Position after, Level level, Consumer<? super LogEvent> handler) {
         return reader.follow(new LogEvents(ENTRIES, new DeliveredEntries(after), level), handler);
     }
@@ -465,7 +497,9 @@ public class LogClient implements AutoCloseable {
      * @param limit the maximum number of entries, at least 1
      * @return completes exceptionally with a {@link RefusedException} if the log starts after {@code from};
      *     {@link RefusedException#start} is then the first offset of the log
+     * @deprecated use {@link #feed()}, whose entries name their streams, and whose bookmarks name their log. Only this method has {@link Level#LOCAL}
      */
+    @Deprecated(since = "0.6.0")
     public CompletionStage<Page> read(long from, int limit, Level level) {
         return reader.get(
                 ENTRIES + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
@@ -476,7 +510,7 @@ public class LogClient implements AutoCloseable {
      * {@link Level#COMMITTED}. The other levels need the role {@code log-reader}; a reader of some streams has {@link Feed#readEnd}:
      *
      * <pre>{@code
-     * log.end(Level.LINEARIZABLE).thenAccept(end -> log.follow(end, Level.COMMITTED).subscribe(subscriber));
+     * log.end(Level.LINEARIZABLE).thenAccept(end -> log.append("I lead", new AppendOptions().expectedEnd(end)));
      * }</pre>
      */
     public CompletionStage<Long> end(Level level) {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -58,6 +59,12 @@ final class LogReader {
         return reply.thenApply(parser).exceptionally(failure -> {
             throw call.exception(failure);
         });
+    }
+
+    /** Returns a test of whether the client's time-out has passed, counted from now. */
+    BooleanSupplier timeOut() {
+        long deadlineMs = nodes.time().nowMs() + timeoutMs;
+        return () -> nodes.time().nowMs() >= deadlineMs;
     }
 
     /** Returns why a pending read has no answer yet, if one of its attempts has failed. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A named stream: the messages of the log that carry the same name, such as all events of one order. A stream exists as
@@ -88,6 +89,31 @@ public class LogStream {
     }
 
     /**
+     * Reads this stream, and appends the messages that a function returns, unless another writer was faster. Then it decides again:
+     *
+     * <pre>{@code
+     * order.decide(entries -> isPaid(entries) && !isShipped(entries) ? List.of("shipped") : List.of());
+     * }</pre>
+     *
+     * @see LogClient#decide
+     */
+    public CompletionStage<Optional<Appended>> decide(Function<List<FeedEvent.Entry>, List<String>> decision) {
+        return decide(new DecideOptions(), decision);
+    }
+
+    /** Decides like {@link #decide(Function)}, with options. */
+    public CompletionStage<Optional<Appended>> decide(
+            DecideOptions options, Function<List<FeedEvent.Entry>, List<String>> decision) {
+        return new Decision(
+                        writer,
+                        reader,
+                        List.of(name),
+                        options,
+                        all -> new AtomicAppend().addAll(name, decision.apply(all.get(name))))
+                .start();
+    }
+
+    /**
      * Reads all entries of this stream into memory, with every entry that was committed when the read started. Needs a
      * primary, like an append.
      *
@@ -120,7 +146,9 @@ public class LogStream {
      * append.
      *
      * @return see {@link #read(long, int, Level)}
+     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
      */
+    @Deprecated(since = "0.6.0")
     public CompletionStage<Page> read(long from, int limit) {
         return read(from, limit, Level.LINEARIZABLE);
     }
@@ -136,7 +164,9 @@ public class LogStream {
      *     without the newest entries
      * @return completes exceptionally with a {@link RefusedException} if entries from {@code from} on were trimmed;
      *     {@link RefusedException#start} is then the first offset of the log
+     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
      */
+    @Deprecated(since = "0.6.0")
     public CompletionStage<Page> read(long from, int limit, Level level) {
         return reader.get(
                 path() + "?from=" + from + "&limit=" + limit + "&level=" + level.parameter(), ReplyJson::page);
@@ -146,7 +176,9 @@ public class LogStream {
      * Reads the newest entry of this stream. Needs a primary, like an append.
      *
      * @return empty if the stream has no entries, or its newest entry is erased
+     * @deprecated use {@link #readLast}
      */
+    @Deprecated(since = "0.6.0")
     public CompletionStage<Optional<LogEvent.Entry>> last() {
         return reader.get(
                 path() + "?from=last&level=" + Level.LINEARIZABLE.parameter(),
@@ -172,12 +204,19 @@ public class LogStream {
      * @param after the position of the last entry of this stream that the application has read, or
      *     {@link Position#START}
      * @param handler see {@link LogClient#follow(long, Level, Consumer)}
+     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
      */
+    @Deprecated(since = "0.6.0")
     public Follower follow(Position after, Consumer<? super LogEvent> handler) {
         return reader.follow(events(Objects.requireNonNull(after, "after")), handler);
     }
 
-    /** Follows this stream after a position. Each subscriber receives the events of {@link #follow(Position, Consumer)}. */
+    /**
+     * Follows this stream after a position. Each subscriber receives the events of {@link #follow(Position, Consumer)}.
+     *
+     * @deprecated use {@link LogClient#feed(String)}, whose bookmarks name their log
+     */
+    @Deprecated(since = "0.6.0")
     public Flow.Publisher<LogEvent> follow(Position after) {
         Objects.requireNonNull(after, "after");
         return reader.publisher(() -> events(after));

@@ -51,7 +51,12 @@ public final class TestLog implements AutoCloseable {
             Process node = new ProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
-            String url = node.inputReader(StandardCharsets.UTF_8).readLine();
+            // Java may print lines of its own.
+            String url = node.inputReader(StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.startsWith("http://"))
+                    .findFirst()
+                    .orElse(null);
             if (url == null) {
                 throw new IllegalStateException(String.join(" ", command) + " has ended with status "
                         + node.onExit().join().exitValue() + "; see its standard error");
