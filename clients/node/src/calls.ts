@@ -1,18 +1,18 @@
 // Single appends and pages.
 
 import { randomUUID } from 'node:crypto';
+import type { Append } from './appends.js';
 import { Entry, type Stored } from './entry.js';
 import { Nodes } from './nodes.js';
-import type { AppendOptions, Appended, Filter, LogOptions } from './options.js';
+import type { AppendOptions, Filter, LogOptions } from './options.js';
+import { now } from './time.js';
+import { textOf } from './values.js';
 
 export const PAGE_ENTRIES = 1_000;
 export const POLL_MS = 1_000;
 
 /** A node answers an append within twice this time, and so before the client takes it for silent. */
 const APPEND_MS = 2_000;
-
-/** The age up to which a known offset is good enough to tell a node when an append was first sent. */
-const KNOWN_MS = 5_000;
 
 interface Ends {
   next: number;
@@ -54,42 +54,27 @@ export function pathOf(streams: string | undefined): string {
   return /^[\w.~:-]{0,200}\*$/.test(streams) ? `v1/entries?prefix=${streams.slice(0, -1)}&` : `v1/streams/${requireStream(streams)}?`;
 }
 
-/** JSON would silently turn these values into `null` or `{}`. */
-function refuseLoss(this: Record<string, unknown>, name: string, value: unknown): unknown {
-  const given = this[name]; // before its toJSON
-  const isNoNumber = (typeof given === 'number' || given instanceof Date) && !Number.isFinite(Number(given));
-  if (isNoNumber || [Map, Set, Promise, Error].some((kind) => value instanceof kind)) {
-    throw new TypeError(`${String(given)} cannot be stored as JSON`);
-  }
-  return value;
-}
-
-function textOf(value: unknown): string {
-  const text = typeof value === 'string' ? value : (JSON.stringify(value, refuseLoss) as string | undefined);
-  if (text === undefined) throw new TypeError(`A value of the type ${typeof value} cannot be stored as JSON`);
-  return text;
-}
-
 export class Calls {
   readonly nodes: Nodes;
   readonly warn: (line: string) => void;
   readonly #timeoutMs: number;
 
-  /** An offset that the log had reached, and when. */
-  #known = { offset: 0, at: -Infinity };
+  /** Gives the present failure of each running consumer, by its name. */
+  readonly consumers = new Set<() => Record<string, string>>();
 
   constructor(urls: string | string[], options: LogOptions) {
     this.nodes = new Nodes(urls, options);
-    this.warn = options.warn ?? console.warn;
+    this.warn = options.warn ?? ((line) => console.warn(line));
     this.#timeoutMs = options.timeoutMs ?? 30_000;
   }
 
   deadline(timeoutMs = this.#timeoutMs): number {
-    return performance.now() + timeoutMs;
+    return now() + timeoutMs;
   }
 
-  async append(values: Record<string, readonly unknown[]>, deadline: number, options: AppendOptions, logId = ''): Promise<Appended> {
-    const { key, expect, w, signal } = options;
+  /** Checks and encodes an append. */
+  encode(values: Record<string, readonly unknown[]>, options: AppendOptions, logId = ''): Append {
+    const { key, since, expect, w, timeoutMs, signal } = options;
     const entries = Object.entries(values).map(([stream, some]) => {
       if (!Array.isArray(some)) throw new TypeError(`Expected an array of values for ${stream}`);
       return { stream: requireStream(stream), messages: some.map(textOf) };
@@ -101,24 +86,20 @@ export class Calls {
     if (Object.values(expect ?? {}).some((end) => end !== null && !Number.isSafeInteger(end))) {
       throw new TypeError('Each value of expect must be an offset, or null for an empty stream');
     }
-    const body = JSON.stringify({ entries, expect, w, timeoutMs: APPEND_MS });
-    const headers = { 'Content-Type': 'application/json', 'Idempotency-Key': key ?? randomUUID(), ...(logId && { 'Log-Id': logId }) };
-
-    // A node that has forgotten keys since this offset refuses a repeat, instead of storing it twice.
-    const repeatHeaders = { 'Idempotency-Since': String(await this.#recentOffset(deadline, signal)) };
-    const answer = await this.nodes.call<{ offset: number; count?: number }>({ path: 'v1/append', deadline, body, headers, repeatHeaders, signal });
-    const { offset, count = 1 } = answer.body;
-    if (key === undefined) this.#known = { offset, at: performance.now() }; // the caller's key may give an old offset
-    return { offset, count, logId: answer.logId };
-  }
-
-  async #recentOffset(deadline: number, signal?: AbortSignal): Promise<number> {
-    if (performance.now() - this.#known.at > KNOWN_MS) {
-      const { body } = await this.nodes.call<{ committed?: number; primary?: string }>({ path: 'v1/cluster', deadline, signal });
-      this.#known = { offset: body.committed ?? 0, at: performance.now() };
-      this.nodes.prefer(body.primary);
+    if (since !== undefined && (key === undefined || !Number.isSafeInteger(since) || since < 0)) {
+      throw new TypeError('since is an offset, and needs the key of the first try');
     }
-    return this.#known.offset;
+    const used = String(key ?? randomUUID());
+    return {
+      members: JSON.stringify({ key: used, entries, expect, w, logId: logId || undefined, timeoutMs: APPEND_MS }).slice(1),
+      count: entries.reduce((sum, { messages }) => sum + messages.length, 0),
+      key: used,
+      hasOwnKey: key !== undefined,
+      since,
+      deadline: this.deadline(timeoutMs),
+      patienceMs: timeoutMs === undefined ? this.#timeoutMs : 0,
+      signal,
+    };
   }
 
   /** Every read is linearizable, so that no node can answer from behind. */
@@ -129,7 +110,7 @@ export class Calls {
     const answer = await this.nodes.call<Ends & { entries: Stored[] }>({
       path: pathOf(streams) + new URLSearchParams(given).toString(),
       deadline: deadline + waitMs,
-      headers: logId ? { 'Log-Id': logId } : {},
+      logId,
       waitMs,
       signal,
     });

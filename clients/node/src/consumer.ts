@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+import { AppendQueue } from './appends.js';
 import { type Calls, type Page, PAGE_ENTRIES, pathOf, POLL_MS, type Query } from './calls.js';
 import { Delivery, Entry } from './entry.js';
 import {
@@ -14,14 +15,18 @@ import {
   TrimmedError,
   UnavailableError,
 } from './errors.js';
-import { pause, Warnings } from './nodes.js';
+import { Warnings } from './nodes.js';
 import type { ConsumeOptions } from './options.js';
 import { type Changes, type Deletion, type Failing, HOLD, isRetrying, parse, type Position, pruned, recordsDone } from './position.js';
+import { clearInterval, now, pause, setInterval } from './time.js';
 
 const PROGRESS_MS = 1_000;
 const REFRESH_MS = 3_600_000;
 const REQUEST_MS = 10_000;
 const RELEASE_MS = 5_000;
+
+/** A handler counts as held up after so many leases; by default that is a minute. */
+const HANGING_LEASES = 4;
 const HEAD_START_MS = 500;
 const MAX_SUSPECTS = 1_000;
 const MAX_COPIED_CHARACTERS = 100_000;
@@ -43,6 +48,8 @@ export class Consumer {
   readonly #hasErasures: boolean;
   readonly #signal: AbortSignal | undefined;
   readonly #warnings: Warnings;
+  /** Its own, so that the renewal of a lease waits behind no other append. */
+  readonly #queue: AppendQueue;
   #serial = 0;
 
   #logId = '';
@@ -54,6 +61,8 @@ export class Consumer {
   #position: Position;
   /** When this instance sent the stored position; its lease starts then. */
   #sentAt = -Infinity;
+  /** The entry that the handler has. */
+  #call: { offset: number; since: number } | undefined;
   #hasProgress = false;
   /** So many entries below `#suspectEnd` may have ended the previous owner. */
   #suspects = 0;
@@ -61,6 +70,8 @@ export class Consumer {
   /** By the offset of the failing entry. */
   #errors: Record<number, string> = {};
   #pageEntries = PAGE_ENTRIES;
+  /** The offsets that this instance has handled, but could not store. */
+  #unstored: { generation: number; from: number; until: number } | undefined;
 
   constructor(
     private readonly calls: Calls,
@@ -89,17 +100,29 @@ export class Consumer {
     this.#signal = signal;
     this.#warnings = new Warnings(`Consumer ${name}`, calls.warn);
     this.#position = { streams, next: 0 };
+    this.#queue = new AppendQueue(calls.nodes);
   }
 
   async run(): Promise<void> {
+    const failure = () => this.#failure();
+    this.calls.consumers.add(failure);
     try {
       while (!this.#isStopped()) await this.#turn();
     } finally {
+      this.calls.consumers.delete(failure);
       if (this.#stored?.owner === this.#self) {
         const released = { owner: '', leaseMs: 0, serial: 0, aware: '', attempts: 0, waiting: '' };
         await this.#store(released, undefined, RELEASE_MS).catch(() => undefined); // the lease ends anyway
       }
     }
+  }
+
+  #failure(): Record<string, string> {
+    const isFailing = this.#stored?.owner === this.#self && Boolean(this.#position.failing?.length);
+    const callMs = this.#call ? now() - this.#call.since : 0;
+    const hang = callMs > HANGING_LEASES * this.#leaseMs && `the handler of offset ${this.#call?.offset} has not returned for ${Math.round(callMs / 1_000)} s`;
+    const why = this.#warnings.failure || hang || Object.entries(isFailing ? this.#errors : {}).map(([offset, error]) => `the entry at offset ${offset} fails: ${error}`).join();
+    return why ? { [this.name]: why } : {};
   }
 
   #isStopped(): boolean {
@@ -118,7 +141,7 @@ export class Consumer {
       if (error instanceof ConflictError || this.#isStopped()) return;
       if (error instanceof LogReplacedError) {
         this.#warnings.say('starts over at the position in the new log: the log was restored');
-        [this.#logId, this.#stored] = ['', undefined];
+        [this.#logId, this.#stored, this.#unstored] = ['', undefined, undefined];
         return;
       }
       const isLateToken = error instanceof RefusedError && error.status === 401 && this.#logId !== '';
@@ -158,10 +181,15 @@ export class Consumer {
     const found = 'deleted' in read ? (this.#stored ? this.#position : this.#firstPosition(read, last)) : read;
     if (found.streams !== this.streams) throw this.#unusable(`has a position in ${found.streams}, not in ${this.streams}`);
 
-    // A copy of this instance's own position is no reason to repeat the entries behind it.
+    // A copy of this instance's own position is no reason to repeat the entries behind it. Neither is a take-over:
+    // instances whose handler outlasts the lease would pass that entry to each other for ever.
     const isSame = this.#stored && found.owner === this.#self && found.generation === this.#position.generation;
-    const next = isSame ? Math.max(found.next, this.#position.next) : found.next;
-    this.#position = { ...found, next, waiting: '', failing: isSame && next === found.next ? found.failing : [] };
+    if (this.#stored?.owner === this.#self) this.#unstored = { generation: this.#position.generation ?? 0, from: this.#stored.next, until: this.#position.next };
+    const { generation, from = 0, until = 0 } = this.#unstored ?? {};
+    if (!found.owner || (found.generation ?? 0) !== generation || found.next < from || found.next >= until) this.#unstored = undefined;
+    const next = this.#unstored?.until ?? (isSame ? Math.max(found.next, this.#position.next) : found.next);
+    const attempts = next > found.next ? 0 : found.attempts;
+    this.#position = { ...found, next, attempts, waiting: '', failing: isSame && next === found.next ? found.failing : [] };
     this.#stored = found;
     return last;
   }
@@ -186,8 +214,8 @@ export class Consumer {
     // The primary keeps errors only in memory.
     if (position.failing && position.owner) await this.calls.nodes.tell(`v1/consumers/${this.name}/errors`, this.#errors);
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
-    const sentAt = performance.now();
-    const { offset, count } = await this.calls.append(values, sentAt + timeoutMs, { expect: { [this.#own]: this.#expected } }, this.#logId);
+    const sentAt = now();
+    const { offset, count } = await this.#queue.add(this.calls.encode(values, { expect: { [this.#own]: this.#expected }, timeoutMs }, this.#logId));
     [this.#expected, this.#sentAt] = [offset + count, sentAt];
     [this.#stored, this.#position, this.#hasProgress] = [position, { ...position }, false];
   }
@@ -207,12 +235,12 @@ export class Consumer {
     if (owner !== this.#self) this.#suspects = 0;
     if (!owner || owner === this.#self || storedMs === undefined) return;
     const isStale = this.#serial === 0 && Date.now() >= storedMs + 2 * leaseMs;
-    const refreshAt = performance.now() + REFRESH_MS;
+    const refreshAt = now() + REFRESH_MS;
     let unreadMs: number | undefined;
-    for (let from = this.#position.next; unreadMs === undefined; ) {
+    for (let from = this.#stored?.next ?? 0; unreadMs === undefined; ) {
       await this.#watch(HEAD_START_MS);
       const page = await unlessTrimmed(this.#page(this.streams, { from, limit: 100 }));
-      if (page instanceof TrimmedError || isRetrying(this.#position) || performance.now() >= refreshAt) {
+      if (page instanceof TrimmedError || isRetrying(this.#position) || now() >= refreshAt) {
         unreadMs = storedMs;
       } else {
         unreadMs = page.entries.find(({ stream }) => this.#reads(stream))?.timestamp;
@@ -245,11 +273,11 @@ export class Consumer {
     const page = await unlessTrimmed(this.#page(this.streams, { from, limit: this.#pageEntries, waitMs: this.#hasProgress ? 250 : POLL_MS }));
     // From 0, a node is silent about a stream that it has forgotten.
     if (page instanceof TrimmedError || (from === 0 && page.start > 0)) return this.#passTrim({ next: page.start }, page.start);
-    const staleAt = performance.now() + FRESH_MS;
+    const staleAt = now() + FRESH_MS;
     this.#pageEntries = Math.min(PAGE_ENTRIES, 2 * this.#pageEntries);
     for (const [count, entry] of page.entries.entries()) {
       this.#position.next = entry.offset;
-      if (count > 0 && performance.now() > staleAt) {
+      if (count > 0 && now() > staleAt) {
         this.#pageEntries = Math.max(MIN_PAGE_ENTRIES, count);
         return;
       }
@@ -257,7 +285,7 @@ export class Consumer {
       else if (this.#reads(entry.stream)) await this.#handle(entry, entry.offset, this.#position.generation ?? 0, { next: entry.offset + 1 });
     }
     this.#position.next = page.next;
-    if (performance.now() >= this.#sentAt + (this.#hasProgress ? PROGRESS_MS : REFRESH_MS)) await this.#store({ attempts: 0 });
+    if (now() >= this.#sentAt + (this.#hasProgress ? PROGRESS_MS : REFRESH_MS)) await this.#store({ attempts: 0 });
     else if (page.entries.length === 0) await this.#watch(0);
   }
 
@@ -322,7 +350,7 @@ export class Consumer {
       // The next owner counts these attempts if the entry ends this process.
       this.#position.attempts = isSuspect ? Math.max(2, failures + 1) : 0;
       const dueAt = this.#sentAt + Math.min(this.#leaseMs / 3, this.#hasProgress ? PROGRESS_MS : Infinity);
-      if (isSuspect || this.#stored?.attempts || performance.now() >= dueAt) await this.#store();
+      if (isSuspect || this.#stored?.attempts || now() >= dueAt) await this.#store();
       const failure = await this.#deliver(new Delivery(entry, generation, failures + 1), isRetried ? passed : { ...passed, inARow: 0 });
       if (!failure) return;
       this.#requireRunning();
@@ -371,22 +399,29 @@ export class Consumer {
       renewals.catch(() => clearInterval(timer));
     }, this.#leaseMs / 3);
     let failure: { error: unknown } | undefined;
+    this.#call = { offset: delivery.offset, since: now() };
     try {
       await this.handler(delivery);
     } catch (error) {
       failure = { error };
     }
+    this.#call = undefined;
     clearInterval(timer);
     await renewals.finally(() => failure ?? this.#pass(passed));
+    const silenceMs = now() - this.#sentAt;
+    if (silenceMs > this.#leaseMs) {
+      this.#warnings.say(`could not renew its lease for ${Math.round(silenceMs / 1_000)} s: the handler of offset ${delivery.offset} has blocked the event loop, `
+        + 'and another instance may repeat that entry. Move the work to a worker thread, or raise leaseMs');
+    }
     return failure;
   }
 
   /** Keeps the lease, and tells operators of a failure or an outage. */
   async #wait(ms: number, outage: string): Promise<void> {
-    for (const end = performance.now() + ms; performance.now() < end; ) {
+    for (const end = now() + ms; now() < end; ) {
       const isTold = (this.#stored?.waiting ?? '') === outage && this.#stored?.failing?.[0] === this.#position.failing?.[0];
-      if (!isTold || performance.now() >= this.#sentAt + this.#leaseMs / 3) await this.#store({ waiting: outage });
-      await this.#watch(Math.max(1, Math.min(POLL_MS, this.#leaseMs / 3, end - performance.now())));
+      if (!isTold || now() >= this.#sentAt + this.#leaseMs / 3) await this.#store({ waiting: outage });
+      await this.#watch(Math.max(1, Math.min(POLL_MS, this.#leaseMs / 3, end - now())));
     }
   }
 

@@ -1,10 +1,13 @@
 /** A call has failed. The message names the cause, and never has a token. */
 export class LogError extends Error {
-  override name = this.constructor.name;
+  // Each name is a text, because a minifier renames the classes.
+  override name = 'LogError';
 }
 
 /** Nothing was stored, and the same call would be refused again. `type` names the problem, as the HTTP API does. */
 export class RefusedError extends LogError {
+  override name = 'RefusedError';
+
   constructor(
     message: string,
     readonly type: string,
@@ -15,16 +18,24 @@ export class RefusedError extends LogError {
 }
 
 /** A stream has other entries than the append expects. */
-export class ConflictError extends RefusedError {}
+export class ConflictError extends RefusedError {
+  override name = 'ConflictError';
+}
 
 /** The log was restored or replaced, so earlier offsets may mean other entries. */
-export class LogReplacedError extends RefusedError {}
+export class LogReplacedError extends RefusedError {
+  override name = 'LogReplacedError';
+}
 
 /** A message that the call needs is erased. */
-export class ErasedError extends RefusedError {}
+export class ErasedError extends RefusedError {
+  override name = 'ErasedError';
+}
 
 /** Entries that the call needs are trimmed, or may be. The log has those from `start` on. */
 export class TrimmedError extends RefusedError {
+  override name = 'TrimmedError';
+
   constructor(
     message: string,
     readonly start: number,
@@ -34,18 +45,21 @@ export class TrimmedError extends RefusedError {
 }
 
 /** Nothing was stored. The same call may succeed later. */
-export class UnavailableError extends LogError {}
-
-/** No node can be used with the client's settings. */
-export class HopelessError extends UnavailableError {
+export class UnavailableError extends LogError {
   override name = 'UnavailableError';
 }
 
-/** The append may be in the log, or still arrive there. Repeat it with `key`, and it is stored once. */
+/** No node can be used with the client's settings. */
+export class HopelessError extends UnavailableError {}
+
+/** The append may be in the log, or still arrive there. Repeat it with `key` and `since`, and it is stored once. */
 export class OutcomeUnknownError extends LogError {
+  override name = 'OutcomeUnknownError';
+
   constructor(
     message: string,
     readonly key: string,
+    readonly since?: number,
   ) {
     super(message);
   }

@@ -11,4 +11,19 @@ export {
   UnavailableError,
 } from './errors.js';
 export { Log } from './log.js';
-export type { AppendOptions, Appended, CallOptions, ConsumeOptions, Filter, FollowOptions, LogOptions, NewestOptions, ReadOptions } from './options.js';
+export type {
+  AppendOptions,
+  Appended,
+  CallOptions,
+  ConsumeOptions,
+  DecideAllOptions,
+  DecideOptions,
+  Erased,
+  EraseOptions,
+  Filter,
+  FollowOptions,
+  LogOptions,
+  NewestOptions,
+  ReadOptions,
+  StreamInfo,
+} from './options.js';

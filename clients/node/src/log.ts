@@ -1,9 +1,26 @@
+import { AppendQueue } from './appends.js';
 import { Calls, PAGE_ENTRIES, POLL_MS, requireStream, selected, type Page, type Query } from './calls.js';
 import { Consumer } from './consumer.js';
+import { Decider, type DecisionOfAll } from './decision.js';
 import type { Delivery, Entry } from './entry.js';
-import { ConflictError, ErasedError, HopelessError, TrimmedError, UnavailableError } from './errors.js';
-import { pause, Warnings } from './nodes.js';
-import type { AppendOptions, Appended, CallOptions, ConsumeOptions, FollowOptions, LogOptions, NewestOptions, ReadOptions } from './options.js';
+import { HopelessError, RefusedError, TrimmedError, UnavailableError } from './errors.js';
+import { Warnings } from './nodes.js';
+import type {
+  AppendOptions,
+  Appended,
+  CallOptions,
+  ConsumeOptions,
+  DecideAllOptions,
+  DecideOptions,
+  Erased,
+  EraseOptions,
+  FollowOptions,
+  LogOptions,
+  NewestOptions,
+  ReadOptions,
+  StreamInfo,
+} from './options.js';
+import { pause } from './time.js';
 
 type Decision = readonly unknown[] | null | undefined;
 
@@ -16,24 +33,36 @@ export function optionsFromEnv(): LogOptions {
 /** A client of the nodes at some URLs. Make one, and share it. */
 export class Log {
   readonly #calls: Calls;
+  readonly #queue: AppendQueue;
 
   constructor(urls: string | string[], options: LogOptions = {}) {
     this.#calls = new Calls(urls, options);
+    this.#queue = new AppendQueue(this.#calls.nodes, this.#calls.warn);
   }
 
-  /** Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN. */
+  /**
+   * Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN.
+   * During a test with the fixture, the client uses the test's log, whenever it was made.
+   */
   static fromEnv(options: LogOptions = {}): Log {
-    return new Log(process.env.REPLICATEDLOG_URL || 'http://localhost:8080', { ...optionsFromEnv(), ...options });
+    const log = new Log(process.env.REPLICATEDLOG_URL || 'http://localhost:8080', { ...optionsFromEnv(), ...options });
+    log.#calls.nodes.followsFixture = true;
+    return log;
   }
 
-  /** Stores a string as it is, and any other value as JSON; once. Appends that you do not await in turn have no order. */
+  /** Stores a string as it is, and any other value as JSON; once. Appends that wait at the same time share a request, and keep their order. */
   async append(stream: string, value: unknown, options: AppendOptions = {}): Promise<Appended> {
     return this.appendAll({ [requireStream(stream)]: [value] }, options);
   }
 
   /** Stores the values of each stream: all of them once, or none. */
   async appendAll(values: Record<string, readonly unknown[]>, options: AppendOptions = {}): Promise<Appended> {
-    return this.#calls.append(values, this.#calls.deadline(options.timeoutMs), options);
+    return this.#queue.add(this.#calls.encode(values, options));
+  }
+
+  /** Waits while the queue of appends is full. Await it before each append that you do not await. */
+  ready(): Promise<void> {
+    return this.#queue.ready();
   }
 
   /**
@@ -60,12 +89,12 @@ export class Log {
   /** Yields entries, the newest first. */
   async *readNewest<T = unknown>(streams?: string, options: NewestOptions = {}): AsyncGenerator<Entry<T>, void> {
     const { limit = Infinity, start, until, signal } = options;
-    for (let left = limit, from = start, logId = ''; left > 0; ) {
+    for (let left = limit, from = start === 'oldest' ? undefined : start, logId = ''; left > 0; ) {
       const query = { order: 'newest', from, until: until?.toISOString(), limit: Math.min(left, PAGE_ENTRIES), erased: 'show', ...selected(options) };
       const page: Page<T> = await this.#calls.page(streams, logId, query, signal);
       yield* page.entries;
       left -= page.entries.length;
-      if (page.trimmed && left > 0) throw new TrimmedError(`The entries before offset ${page.start} are trimmed`, page.start);
+      if (page.trimmed && left > 0 && start !== 'oldest') throw new TrimmedError(`The entries before offset ${page.start} are trimmed`, page.start);
       if (!page.more) return;
       ({ next: from, logId } = page);
     }
@@ -76,6 +105,7 @@ export class Log {
     const warnings = new Warnings(`The follower of ${streams ?? 'the log'}`, this.#calls.warn);
     const isStopped = () => options.signal?.aborted || this.#calls.nodes.isClosed;
     let page: Page<T> | undefined;
+    let end: number | undefined;
     while (!isStopped()) {
       try {
         page = await (page
@@ -84,52 +114,67 @@ export class Log {
       } catch (error) {
         if (isStopped()) return;
         // Only the first page has a deadline, so that a wrong URL is noticed.
-        if (!page || !(error instanceof UnavailableError) || error instanceof HopelessError) throw error;
+        const isLateToken = error instanceof RefusedError && error.status === 401;
+        if (!page || !(error instanceof UnavailableError || isLateToken) || error instanceof HopelessError) throw error;
         warnings.failing(error.message);
+        if (isLateToken) await pause(1_000, options.signal);
         continue;
       }
       warnings.working();
       for (const entry of page.entries) if (!isStopped()) yield entry;
+      if (page.next >= (end ??= page.committed) && !isStopped()) await options.caughtUp?.(page.next);
     }
   }
 
   /**
-   * Reads a stream, and appends the values that `decision` returns, unless another writer was faster. Then it starts again.
-   * Throws a `TrimmedError` or an `ErasedError` if the stream has lost entries.
+   * Reads a stream, and appends the values that `decision` returns. After a faster writer, it decides again.
+   * Throws a `TrimmedError` or an `ErasedError` if entries from its start on are lost.
    *
    * @returns `undefined` if there is nothing to append
    */
   async decide<T = unknown>(
     stream: string,
     decision: (entries: Entry<T>[]) => Decision | Promise<Decision>,
-    { signal, timeoutMs }: CallOptions = {},
+    options: CallOptions | DecideOptions = {},
   ): Promise<Appended | undefined> {
-    const deadline = this.#calls.deadline(timeoutMs);
-    for (let conflicts = 1; ; conflicts++) {
-      const { entries, next, logId } = await this.#whole<T>(requireStream(stream), deadline, signal);
-      const values = (await decision(entries)) ?? [];
-      if (values.length === 0) return undefined;
-      try {
-        return await this.#calls.append({ [stream]: values }, deadline, { expect: { [stream]: next }, signal }, logId);
-      } catch (error) {
-        if (!(error instanceof ConflictError)) throw error;
-        await pause(Math.random() * Math.min(200, 5 * conflicts), signal);
-        if (performance.now() >= deadline) throw error;
-      }
+    const start = { [stream]: (options as DecideOptions).start ?? 0 };
+    return this.decideAll<T>([requireStream(stream)], async (entries) => ({ [stream]: await decision(entries[stream] ?? []) }), { ...options, start });
+  }
+
+  /** As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `appendAll`. */
+  async decideAll<T = unknown>(streams: readonly string[], decision: DecisionOfAll<T>, options: DecideAllOptions = {}): Promise<Appended | undefined> {
+    return new Decider<T>(this.#calls, streams, options).run(decision, this.#queue);
+  }
+
+  /** Erases the messages of a stream or a prefix. This cannot be undone. */
+  async erase(streams: string, options: EraseOptions = {}): Promise<Erased> {
+    return this.#erase({ streams }, options);
+  }
+
+  /** Erases one message. */
+  async eraseEntry(offset: number, options: Omit<EraseOptions, 'until'> = {}): Promise<Erased> {
+    return this.#erase({ offset }, options);
+  }
+
+  async #erase(selection: object, { reason = '', until, signal, timeoutMs }: EraseOptions): Promise<Erased> {
+    const body = JSON.stringify({ ...selection, reason, until: until?.toISOString() });
+    const { offset, before } = (await this.#calls.nodes.call<Erased>({ path: 'v1/erase', deadline: this.#calls.deadline(timeoutMs), body, signal })).body;
+    return { offset, before };
+  }
+
+  /** Yields the streams whose names start with a prefix, in the order of their names, as one node knows them. */
+  async *streams(prefix = '', { signal, timeoutMs }: CallOptions = {}): AsyncGenerator<StreamInfo, void> {
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const path: string = `v1/streams?${new URLSearchParams({ prefix, after, limit: String(PAGE_ENTRIES) })}`;
+      const { streams } = (await this.#calls.nodes.call<{ streams: StreamInfo[] }>({ path, deadline: this.#calls.deadline(timeoutMs), signal })).body;
+      yield* streams;
+      after = streams[PAGE_ENTRIES - 1]?.name;
     }
   }
 
-  /** From offset 0, a node refuses a stream that has lost its first entries. */
-  async #whole<T>(stream: string, deadline: number, signal?: AbortSignal): Promise<{ entries: Entry<T>[]; next: number; logId: string }> {
-    const whole = { entries: [] as Entry<T>[], next: 0, logId: '' };
-    for (let end: number | undefined; end === undefined || whole.next < end; ) {
-      const page = await this.#calls.page<T>(stream, whole.logId, { from: whole.next }, signal, deadline);
-      if (page.erased) throw new ErasedError(`${stream} has erased entries, so its state is unknown`, 'erased');
-      end ??= page.committed;
-      whole.entries.push(...page.entries);
-      ({ next: whole.next, logId: whole.logId } = page);
-    }
-    return whole;
+  /** Says for each running consumer of this client why it is held up, if it is. Sends no request. */
+  consumerFailures(): Record<string, string> {
+    return Object.assign({}, ...[...this.#calls.consumers].map((failure) => failure()));
   }
 
   /**
@@ -143,9 +188,11 @@ export class Log {
     await new Consumer(this.#calls, name, streams, handler as (entry: Delivery) => unknown, options).run();
   }
 
-  /** Closes the connections. Abort consumers first, so that they can release their names. */
-  close(): Promise<void> {
-    return this.#calls.nodes.close();
+  /** Finishes the waiting appends, and closes the connections. Abort consumers first, so that they can release their names. */
+  async close(): Promise<void> {
+    this.#calls.nodes.isClosed = true;
+    await this.#queue.finished();
+    this.#calls.nodes.close();
   }
 }
 

@@ -1,7 +1,8 @@
 export interface LogOptions {
   /** A PEM file with the authorities to trust. Default: those of Node. */
   caFile?: string;
-  token?: string;
+  /** A function is called for each request. */
+  token?: string | (() => string | Promise<string>);
   /** Read for each request, so a renewed token needs no restart. */
   tokenFile?: string;
   /** The time for which a request is repeated. Default: 30 s. */
@@ -12,13 +13,15 @@ export interface LogOptions {
 
 export interface CallOptions {
   signal?: AbortSignal;
-  /** Replaces the client's time-out. */
+  /** Replaces the client's time-out, and also limits the wait behind other appends. */
   timeoutMs?: number;
 }
 
 export interface AppendOptions extends CallOptions {
   /** With the same key, a later call stores nothing either. */
   key?: string;
+  /** For a late repeat: `since` of its `OutcomeUnknownError`. A forgotten key then stores no second copy. */
+  since?: number;
   /** Says for some streams that they have no entry from an offset on, or with `null` that they are empty. */
   expect?: Record<string, number | null>;
   /** How many nodes must hold the entries before the answer. */
@@ -30,6 +33,38 @@ export interface Appended {
   offset: number;
   count: number;
   logId: string;
+}
+
+export interface DecideOptions extends CallOptions {
+  /** The first offset to read, such as that of a snapshot. */
+  start?: number;
+  /** Leaves erased entries out, in place of an `ErasedError`. */
+  acceptErased?: boolean;
+}
+
+export interface DecideAllOptions extends Omit<DecideOptions, 'start'> {
+  /** The first offset to read, for some of the streams. */
+  start?: Record<string, number>;
+}
+
+export interface EraseOptions extends CallOptions {
+  /** Stays in the log for ever. */
+  reason?: string;
+  /** Only entries from before this time. */
+  until?: Date;
+}
+
+/** A committed erasure, at `offset`. It selects only entries below `before`. */
+export interface Erased {
+  offset: number;
+  before: number;
+}
+
+/** A stream, and the offsets of its first and last entry. */
+export interface StreamInfo {
+  name: string;
+  first: number;
+  last: number;
 }
 
 /** The node selects the entries for which all conditions hold. It leaves erased entries out. */
@@ -52,17 +87,19 @@ export interface FollowOptions extends Filter {
   logId?: string;
   /** The erasures that select these streams come in order with the entries. */
   erasures?: boolean;
+  /** Called once the loop has handled what the log had at the start, and after each later page. The loop has everything below `end`. */
+  caughtUp?: (end: number) => unknown;
   signal?: AbortSignal;
 }
 
-export interface ReadOptions extends FollowOptions {
+export interface ReadOptions extends Omit<FollowOptions, 'caughtUp'> {
   until?: Date;
 }
 
 export interface NewestOptions extends Filter {
   limit?: number;
-  /** The highest offset; by default the end of the log. */
-  start?: number;
+  /** The highest offset; by default the end of the log. `'oldest'` starts there too, and accepts that old entries are trimmed. */
+  start?: number | 'oldest';
   /** Only entries from before this time. */
   until?: Date;
   signal?: AbortSignal;

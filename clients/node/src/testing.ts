@@ -3,14 +3,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Delivery } from './entry.js';
 import { LogError } from './errors.js';
 import { Log, optionsFromEnv } from './log.js';
-import { Nodes } from './nodes.js';
+import { FIXTURE_URL, Nodes } from './nodes.js';
 import type { ConsumeOptions } from './options.js';
+import { now, pause } from './time.js';
 
 const CLEAN_MS = 30_000;
+const START_MS = 120_000;
 const STOP_MS = 60_000;
 
 /** The wait for a handler that a test has left running. */
@@ -31,7 +32,9 @@ class FixtureLog extends Log {
   async stopConsumers(): Promise<void> {
     this.#end.abort();
     this.#end = new AbortController();
-    await Promise.race([Promise.all(this.#running.splice(0)), sleep(HANDLER_MS, undefined, { ref: false })]);
+    const stopped = new AbortController();
+    void Promise.all(this.#running.splice(0)).then(() => stopped.abort());
+    await pause(HANDLER_MS, stopped.signal);
   }
 }
 
@@ -58,7 +61,7 @@ export class TestLog {
     // The node ends with its standard input, so also if the tests are killed.
     const node = spawn(program, [...(jar ? ['-jar', jar] : []), 'dev', '--port', '0', '--until-eof'], { stdio: ['pipe', 'pipe', 'inherit'] });
     const url = await new Promise<string>((resolve, reject) => {
-      createInterface(node.stdout).once('line', resolve);
+      createInterface(node.stdout).on('line', (line) => line.startsWith('http://') && resolve(line)); // Java may print lines of its own
       node.once('error', () => reject(new LogError(`${program} is not installed; install it, or set REPLICATEDLOG_JAR or REPLICATEDLOG_TEST_URL`)));
       node.once('close', (status) => reject(new LogError(`replicated-log dev has ended with status ${status}; see its standard error`)));
     });
@@ -70,7 +73,7 @@ export class TestLog {
     await this.#log.stopConsumers();
     for (const url of this.url.split(',')) {
       const nodes = new Nodes(url, optionsFromEnv());
-      if (await nodes.clean(performance.now() + CLEAN_MS).finally(() => nodes.close())) return;
+      if (await nodes.clean(now() + CLEAN_MS).finally(() => nodes.close())) return;
     }
     throw new LogError(`None of ${this.url} is the primary, which alone can empty the log`);
   }
@@ -91,15 +94,44 @@ export type Hooks = { beforeEach: (action: () => Promise<void>) => void } & (
   | { afterAll: (action: () => Promise<void>, timeoutMs?: number) => void }
 );
 
-/**
- * Gives the tests of a file one node, with an empty log for each test. REPLICATEDLOG_URL then names that log, so
- * `Log.fromEnv()` finds it. Await it at the top of the file.
- */
-export async function useTestLog(hooks: Hooks): Promise<Log> {
+/** From now on, each client of `Log.fromEnv()` uses the test's log, also one that was made before. */
+async function startForAllClients(): Promise<TestLog> {
   const node = await TestLog.start();
-  process.env.REPLICATEDLOG_URL = node.url;
-  hooks.beforeEach(() => node.empty());
-  if ('afterAll' in hooks) hooks.afterAll(() => node.stop(), STOP_MS);
-  else hooks.after(() => node.stop());
+  process.env.REPLICATEDLOG_URL = process.env[FIXTURE_URL] = node.url;
+  return node;
+}
+
+/** Gives the tests of a file one node, with an empty log for each test. `Log.fromEnv()` then uses that log. Await it at the top of the file. */
+export async function useTestLog(hooks: Hooks): Promise<Log> {
+  const node = await startForAllClients();
+  if ('afterAll' in hooks) {
+    hooks.beforeEach(() => node.empty());
+    hooks.afterAll(() => node.stop(), STOP_MS);
+  } else {
+    let isInTest = false; // the hook also runs before each subtest
+    hooks.beforeEach(async (test?: { after?: (action: () => void) => void }) => {
+      if (isInTest) return;
+      isInTest = test?.after !== undefined;
+      test?.after?.(() => (isInTest = false));
+      await node.empty();
+    });
+    hooks.after(() => node.stop());
+  }
   return node.log;
+}
+
+type Hook = (action: () => Promise<void>, timeoutMs?: number) => void;
+
+/** As `useTestLog`, for a file that cannot await at its top, as with Jest. Use the result only inside tests and hooks. */
+export function setUpTestLog({ beforeAll, beforeEach, afterAll }: Record<'beforeAll' | 'beforeEach' | 'afterAll', Hook>): { readonly log: Log } {
+  let node: TestLog | undefined;
+  beforeAll(async () => void (node = await startForAllClients()), START_MS);
+  beforeEach(async () => node?.empty(), CLEAN_MS);
+  afterAll(async () => node?.stop(), STOP_MS);
+  return {
+    get log() {
+      if (!node) throw new LogError('The test log starts in beforeAll; use it inside a test');
+      return node.log;
+    },
+  };
 }

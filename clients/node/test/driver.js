@@ -27,11 +27,32 @@ async function consume(log, streams, count, { attempts, pause_after: pauseAfter,
 const selected = ({ path, value, contains, case: anyCase }) => ({ where: path && { [path]: value }, contains, ignoreCase: !!anyCase });
 const ok = () => 'ok';
 const calls = {
-  append: (log, stream, [value], { key, expect }) => log.append(stream, value, { key, expect: expect && { [stream]: null } }).then(ok),
+  append: (log, stream, [value], { key, since, expect }) =>
+    log.append(stream, value, { key, since: since && Number(since), expect: expect && { [stream]: null } }).then(ok),
+  'append-many': (log, stream, [count]) => Promise.all(Array.from({ length: count }, (_, i) => log.append(stream, i + 1))).then(ok),
+  'append-each': (log, stream, values) => Promise.all(values.map((value) =>
+    log.append(stream, value.replace('!', ''), { expect: value.endsWith('!') ? { [stream]: null } : undefined }).then(ok, ({ type }) => type),
+  )).then((outcomes) => outcomes.join(' ')),
   'append-all': (log, stream, [value, other, second]) => log.appendAll({ [stream]: [value], [other]: [second] }).then(ok),
-  decide: (log, stream) => log.decide(stream, (entries) => [`saw-${entries.length}`]).then(ok),
+  decide: (log, stream, _, { from = 0, erased }) =>
+    log.decide(stream, (entries) => [`saw-${entries.length}`], { start: Number(from), acceptErased: !!erased }).then(ok),
+  'decide-all': (log, stream, [other]) => log.decideAll([stream, other], (all) => {
+    const saw = [`saw-${Object.values(all).flat().length}`];
+    return { [stream]: saw, [other]: saw };
+  }).then(ok),
+  erase: (log, stream) => log.erase(stream, { reason: 'a test' }).then(ok),
+  streams: async (log, prefix) => {
+    const names = [];
+    for await (const { name } of log.streams(prefix)) names.push(name);
+    return names.join(' ');
+  },
+  view: async (log, stream) => {
+    const stop = new AbortController();
+    const entries = await messages(log.follow(stream, { caughtUp: (end) => stop.abort(end), signal: stop.signal }));
+    return `${entries.split(' ').length} entries below ${stop.signal.reason}`;
+  },
   read: (log, stream, _, options) => messages(log.read(stream, { logId: options.log, ...selected(options) })),
-  newest: (log, stream, [limit], options) => messages(log.readNewest(stream, { limit: Number(limit), ...selected(options) })),
+  newest: (log, stream, [limit], options) => messages(log.readNewest(stream, { limit: Number(limit), start: options.trimmed && 'oldest', ...selected(options) })),
   follow: (log, stream, [count], options) => messages(log.follow(stream, selected(options)), Number(count)),
   consume: (log, stream, [count], options) => consume(log, stream, Number(count), options),
 };

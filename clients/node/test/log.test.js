@@ -1,6 +1,7 @@
 // What only this client does. ../../scenarios.txt has what all clients do.
 
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -10,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ConflictError, Log } from 'replicated-log';
 import { TestLog, useTestLog } from 'replicated-log/testing';
 
+const madeAtImport = Log.fromEnv();
 const log = await useTestLog({ beforeEach, after });
 
 async function data(entries) {
@@ -43,6 +45,175 @@ test('a mistake stores nothing', async () => {
   await assert.rejects(data(log.read('a*b')), /last character/);
 
   assert.deepEqual(await data(log.read()), []);
+});
+
+test('refuses a value that would become an empty object, or half of an emoji', async () => {
+  for (const value of [new ArrayBuffer(1), new Blob(['x']), new URLSearchParams('a=1'), { nested: new Map([[1, 2]]) }, /x/]) {
+    await assert.rejects(log.append('a', value), /cannot be stored/);
+  }
+  await assert.rejects(log.append('a', 'cut \ud83d'), /half of a surrogate pair/);
+  await log.appendAll({ a: [{ cut: '\ud83d' }, {}, new URL('http://a/')] });
+
+  assert.deepEqual(await data(log.read('a')), [{ cut: '\ud83d' }, {}, 'http://a/']);
+});
+
+test('a client from before the fixture writes into its log, which a subtest keeps', async (context) => {
+  await madeAtImport.append('a', 1);
+  await context.test('a subtest', () => madeAtImport.append('a', 2));
+
+  assert.deepEqual(await data(log.read('a')), [1, 2]);
+});
+
+/** Notes connections and appends. Holds each append until `gate` resolves, and refuses the token "expired". */
+async function proxyOf(context) {
+  const proxy = { ports: new Set(), requests: [], gate: undefined };
+  proxy.url = await stranger(context, async (request, response) => {
+    proxy.ports.add(request.socket.remotePort);
+    const body = Buffer.concat(await request.toArray()).toString();
+    if (body) await (proxy.requests.push(body) && proxy.gate);
+    if (request.headers.authorization === 'Bearer expired') return response.writeHead(401).end();
+    const answer = await fetch(process.env.REPLICATEDLOG_URL + request.url, body ? { method: 'POST', body, headers: { 'Content-Type': 'application/x-ndjson' } } : {});
+    response.writeHead(answer.status).end(await answer.text());
+  });
+  return proxy;
+}
+
+async function until(condition) {
+  while (!condition()) await sleep(5);
+}
+
+test('many calls need few connections, and a bad one fails alone', async (context) => {
+  const proxy = await proxyOf(context);
+  const client = new Log(proxy.url);
+  const numbers = Array.from({ length: 3_000 }, (_, i) => i);
+
+  const outcomes = await Promise.allSettled(numbers.map((i) => client.append('a', i, { w: i === 7 ? [] : 1 })));
+  await Promise.all(numbers.slice(0, 50).map(() => data(client.readNewest('a', { limit: 1 }))));
+
+  assert.deepEqual(numbers.filter((i) => outcomes[i].status === 'rejected'), [7]);
+  assert.deepEqual(await data(log.read('a')), numbers.filter((i) => i !== 7));
+  assert.ok(proxy.ports.size <= 8 && proxy.requests.length < 100, `${proxy.ports.size} connections, ${proxy.requests.length} requests`);
+});
+
+test('an aborted append learns what became of it', async (context) => {
+  const proxy = await proxyOf(context);
+  const [client, stop] = [new Log(proxy.url), new AbortController()];
+  proxy.gate = once(stop.signal, 'abort');
+  const sent = client.append('a', 'sent', { signal: stop.signal }).catch((error) => error);
+  await until(() => proxy.requests.length > 0);
+  const waiting = client.append('a', 'waiting', { signal: stop.signal }).catch((error) => error);
+
+  stop.abort('enough');
+
+  const { name, key, since } = await sent;
+  assert.deepEqual([name, await waiting], ['OutcomeUnknownError', 'enough']);
+  await client.append('a', 'sent', { key, since });
+  assert.deepEqual(await data(log.read('a')), ['sent']);
+  assert.match(proxy.requests.at(-1), /"since":0/);
+});
+
+test('a full queue makes the caller wait, and a close finishes it', async () => {
+  const client = Log.fromEnv();
+  let stored = 0;
+  for (let i = 0; i < 12_000; i++) {
+    await client.ready();
+    assert.ok(i - stored < 10_000);
+    client.append('a', i).then(() => stored++);
+  }
+
+  await client.close();
+
+  assert.equal(stored, 12_000);
+  await assert.rejects(client.append('a', 'too late'), /closed/);
+});
+
+test('a close finishes the appends also through failures', async () => {
+  const tokens = ['not yet', 'not yet', 'not yet'];
+  const client = Log.fromEnv({ token: () => tokens.pop() ?? '' });
+  const appends = Promise.all([0, 1, 2].map((i) => client.append('a', i)));
+
+  await Promise.all([client.close(), appends]);
+
+  assert.deepEqual([tokens, await data(log.read('a'))], [[], [0, 1, 2]]);
+});
+
+function run(context, program) {
+  const child = spawn(process.execPath, ['--input-type=module', '-e', `import { Log } from 'replicated-log'; const log = Log.fromEnv(); ${program}`]);
+  context.after(() => child.kill());
+  child.printed = '';
+  for (const output of [child.stdout, child.stderr]) output.on('data', (text) => (child.printed += text));
+  return child;
+}
+
+test('a process that exits says which appends it loses', async (context) => {
+  const child = run(context, "log.append('a', 1); log.append('a', 2); process.exit()");
+  await once(child, 'close');
+
+  assert.match(child.printed, /0 may be stored, and the last 2 are not/);
+});
+
+test('gets past an entry that blocks the event loop', { timeout: 40_000 }, async (context) => {
+  await log.appendAll({ a: ['slow', 'next'] });
+  const handler = "({ data }) => { console.log('got', data); if (data === 'slow') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 4000); }";
+  const children = [1, 2].map(() => run(context, `await log.consume('c', 'a', ${handler}, { leaseMs: 1000, attempts: 2 })`));
+  const printed = () => children.map((child) => child.printed).join();
+
+  await until(() => printed().includes('got next') && printed().includes('blocked the event loop'));
+
+  assert.equal(printed().match(/got slow/g).length, 2);
+  assert.deepEqual(await data(log.read('failed:c')), []);
+});
+
+test('a page may take longer than the limit for silence', async (context) => {
+  const url = await stranger(context, async (request, response) => {
+    for (const part of ['{"entries":[', '{"offset":0,"timestamp":0,"message":"slow"}', '],', '"next":1,', '"committed":1}']) await (response.write(part), sleep(400));
+    response.end();
+  });
+
+  assert.deepEqual(await data(new Log(url, { timeoutMs: 1_500 }).read('a')), ['slow']);
+});
+
+test('a follower waits for a renewed token', async (context) => {
+  await log.append('a', 1);
+  const tokens = ['good', 'expired', 'expired'];
+  const follower = new Log((await proxyOf(context)).url, { token: async () => tokens.shift() ?? 'renewed', warn() {} }).follow('a');
+  await follower.next();
+  await log.append('a', 2);
+
+  assert.equal((await follower.next()).value.data, 2);
+});
+
+test('a conflict reads only the new entries', async () => {
+  await log.append('a', 'old');
+  const seen = [];
+
+  await log.decide('a', async ([first]) => (seen.push(first) > 1 ? ['mine'] : [await log.append('a', 'faster')]));
+
+  assert.equal(seen[0], seen[1]);
+  assert.deepEqual(await data(log.read('a')), ['old', 'faster', 'mine']);
+});
+
+test('says why a consumer is held up', { timeout: 20_000 }, async () => {
+  await log.append('a', 1);
+  const [client, stop] = [Log.fromEnv({ warn() {} }), new AbortController()];
+  const consumer = client.consume('c', 'a', () => Promise.reject(new Error('no price')), { signal: stop.signal });
+  await until(() => client.consumerFailures().c);
+
+  assert.deepEqual(client.consumerFailures(), { c: 'the entry at offset 0 fails: Error: no price' });
+  stop.abort();
+  await consumer;
+  assert.deepEqual(client.consumerFailures(), {});
+});
+
+test('says that a handler hangs', { timeout: 30_000 }, async () => {
+  await log.append('a', 1);
+  const stop = new AbortController();
+  const consumer = log.consume('c', 'a', () => new Promise((resolve) => (stop.signal.onabort = resolve)), { leaseMs: 1_000, signal: stop.signal });
+
+  await until(() => log.consumerFailures().c?.startsWith('the handler of offset 0 has not returned'));
+  stop.abort();
+  await consumer;
+  assert.deepEqual(log.consumerFailures(), {});
 });
 
 test('reads by time', async () => {

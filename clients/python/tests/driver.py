@@ -46,19 +46,57 @@ async def consume(log, streams, count, options):
     return " ".join(seen)
 
 
+async def outcomes(log, stream, values):
+    """Starts all appends before the first one has its answer. Threads have no order among each other, so they take turns."""
+
+    async def append(value):
+        try:
+            await done(log.append(stream, value.rstrip("!"), expect={stream: None} if value.endswith("!") else None))
+        except client.RefusedError as refusal:
+            return refusal.type
+        return "ok"
+
+    return await asyncio.gather(*map(append, values))
+
+
+async def view(log, stream):
+    ends, stop = [], asyncio.Event() if IS_ASYNC else threading.Event()
+    entries = await messages(log.follow(stream, caught_up=lambda end: (ends.append(end), stop.set()), stop=stop))
+    return f"{len(entries.split())} entries below {ends[0]}"
+
+
 async def call(log, name, stream, words, options):
     where = {options["path"]: options["value"]} if "path" in options else None
     selected = {"where": where, "contains": options.get("contains"), "ignore_case": "case" in options}
     if name == "append":
-        await done(log.append(stream, words[0], key=options.get("key"), expect={stream: None} if "expect" in options else None))
+        since, expect = int(options["since"]) if "since" in options else None, {stream: None} if "expect" in options else None
+        await done(log.append(stream, words[0], key=options.get("key"), since=since, expect=expect))
+    elif name == "append-many" and not IS_ASYNC:  # one after another would take a minute
+        for first in range(1, int(words[0]) + 1, 500):
+            log.append_all({stream: range(first, min(first + 500, int(words[0]) + 1))})
+    elif name == "append-many":
+        return " ".join(set(await outcomes(log, stream, map(str, range(1, int(words[0]) + 1)))))
+    elif name == "append-each":
+        return " ".join(await outcomes(log, stream, words))
     elif name == "append-all":
         await done(log.append_all({stream: [words[0]], words[1]: [words[2]]}))
     elif name == "decide":
-        await done(log.decide(stream, lambda entries: [f"saw-{len(entries)}"]))
+        given = {"start": int(options.get("from", 0)), "accept_erased": "erased" in options}
+        await done(log.decide(stream, lambda entries: [f"saw-{len(entries)}"], **given))
+    elif name == "decide-all":
+        await done(log.decide_all([stream, words[0]], lambda all: dict.fromkeys(all, [f"saw-{sum(map(len, all.values()))}"])))
+    elif name == "erase":
+        await done(log.erase(stream, "a test"))
+    elif name == "streams":
+        found = [one async for one in log.streams(stream)] if IS_ASYNC else log.streams(stream)
+        return " ".join(one.name for one in found)
+    elif name == "view":
+        return await view(log, stream)
     elif name == "read":
         return await messages(log.read(stream, log_id=options.get("log", ""), **selected))
     elif name == "newest":
-        return await messages(log.read_newest(stream, int(words[0]), **selected))
+        start = "oldest" if "trimmed" in options else None
+        return await messages(log.read_newest(stream, int(words[0]), start=start, **selected))
     elif name == "follow":
         return await messages(log.follow(stream, **selected), int(words[0]))
     else:

@@ -1,18 +1,35 @@
 """What only this client does. ../../scenarios.txt has what all clients do."""
 
 import asyncio
+import collections
+import dataclasses
+import enum
 import http.server
 import os
 import socket
 import threading
 import time
+import uuid
 from datetime import datetime, timedelta, timezone
+from decimal import Decimal
 
 import httpx
 import pytest
 
 from replicated_log import AsyncLog, ConflictError, Log, RefusedError, UnavailableError
 from replicated_log.testing import TestLog
+
+MADE_AT_IMPORT = Log.from_env()
+
+
+class Model:
+    """As a model of pydantic, which yields its fields."""
+
+    def __iter__(self):
+        yield "cents", 12
+
+    def model_dump(self, mode):
+        return dict(self)
 
 
 @pytest.fixture
@@ -52,6 +69,11 @@ def test_values_come_back(log):
         (lambda log: log.append("a", b"bytes"), "not JSON serializable"),
         (lambda log: log.append_all({"a": "text"}), "list of values"),
         (lambda log: log.decide("a", lambda entries: {"type": "one"}), "list of values"),
+        (lambda log: log.decide("a", lambda entries: collections.namedtuple("Paid", "id cents")(1, 2)), "list of values"),
+        (lambda log: log.decide("a", lambda entries: Model()), "list of values"),
+        (lambda log: log.decide_all(["a"], lambda entries: [1]), "for each stream"),
+        (lambda log: log.append("a", "cut \ud83d"), "half of a surrogate pair"),
+        (lambda log: log.append("a", 1, key=17), "A key must"),
         (lambda log: list(log.read("a*b")), "last character"),
         (lambda log: list(log.read("a", since=datetime.now())), "needs its zone"),
     ],
@@ -181,10 +203,10 @@ def test_the_fixture_empties_no_log_without_the_testing_api(stranger, monkeypatc
 
 def test_shares_no_connection_with_a_forked_child(log):
     log.append("a", "parent")
-    inherited = log._http.get()
+    inherited = log._here().http
     child = os.fork()
     if child == 0:
-        os._exit(0 if log.append("a", "child") and log._http.get() is not inherited else 1)
+        os._exit(0 if log.append("a", "child") and log._here().http is not inherited else 1)
 
     assert os.waitpid(child, 0)[1] == 0
     assert [entry.data for entry in log.read("a")] == ["parent", "child"]
@@ -240,7 +262,104 @@ def test_a_follower_can_be_cancelled_at_any_moment_of_its_start(log):
 
 def test_does_not_let_a_body_wait_behind_its_headers(log):
     log.append("a", 1)
-    answer = log._http.get().handle_request(httpx.Request("GET", os.environ["REPLICATEDLOG_URL"] + "/api/v1/cluster"))
+    answer = log._here().http.handle_request(httpx.Request("GET", os.environ["REPLICATEDLOG_URL"] + "/api/v1/cluster"))
 
     assert answer.extensions["network_stream"].get_extra_info("socket").getsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY)
     answer.close()
+
+
+def test_stores_common_types_without_loss(log_node, log):
+    paid = dataclasses.make_dataclass("Paid", ["at", "sum", "id", "way", "model", "cut", "other"])
+    way, key = enum.Enum("Way", {"CARD": "card"}).CARD, uuid.uuid4()
+    at = datetime(2026, 12, 24, tzinfo=timezone.utc)
+    value = paid(at, Decimal("12345678901234567890.10"), key, way, Model(), "\ud83d", {1})
+
+    with Log(log_node.url, to_json=sorted) as client:
+        assert client.append("a", value, key=key) == client.append("a", value, key=str(key))
+
+    assert list(next(log.read("a")).data.values()) == [
+        "2026-12-24T00:00:00+00:00", "12345678901234567890.10", str(key), "card", {"cents": 12}, "\ud83d", [1]
+    ]
+
+
+def test_stores_a_decimal_without_an_exponent_and_no_nan(log):
+    log.append("a", [Decimal("0.00000001")])
+    with pytest.raises(ValueError, match="no number"):
+        log.append("a", [Decimal("NaN")])
+
+    assert [entry.data for entry in log.read("a")] == [["0.00000001"]]
+
+
+def test_a_client_from_before_the_fixture_writes_into_its_log(log):
+    MADE_AT_IMPORT.append("a", 1)
+
+    assert [entry.data for entry in log.read("a")] == [1]
+
+
+def test_one_async_client_serves_many_loops_and_leaves_no_connection(log):
+    client = AsyncLog.from_env()
+    asyncio.run(client.append("a", 0))
+    files = len(os.listdir("/proc/self/fd"))
+
+    for number in range(1, 20):
+        asyncio.run(client.append("a", number))
+
+    assert [entry.data for entry in log.read("a")] == list(range(20))
+    assert len(os.listdir("/proc/self/fd")) <= files + 1
+
+
+def test_a_conflict_reads_only_the_new_entries(log):
+    log.append("a", "old")
+    seen = []
+
+    def decision(entries):
+        seen.append(entries[0])
+        return ["mine"] if len(seen) > 1 else [log.append("a", "faster") and "too late"]
+
+    log.decide("a", decision)
+
+    assert seen[0] is seen[1]
+    assert [entry.data for entry in log.read("a")] == ["old", "faster", "mine"]
+
+
+@pytest.mark.parametrize("attempts", [None, 2])
+def test_gets_past_an_entry_that_blocks_the_event_loop(log, caplog, attempts):
+    log.append_all({"a": ["slow", "next"]})
+    seen, stop = [], threading.Event()
+
+    def handle(entry):
+        seen.append(entry.data)
+        time.sleep(4) if entry.data == "slow" else stop.set()
+
+    def instance():
+        asyncio.run(AsyncLog.from_env().consume("c", "a", handle, lease=1, attempts=attempts, stop=stop))
+
+    instances = [threading.Thread(target=instance, daemon=True) for _ in "12"]
+    for one in instances:
+        one.start()
+
+    assert stop.wait(30)
+    for one in instances:
+        one.join()
+    assert seen.count("slow") == 2
+    assert list(log.read("failed:c")) == []
+    assert "blocked the event loop" in caplog.text
+
+
+@pytest.mark.parametrize(
+    "hangs, why", [(False, "the entry at offset 0 fails: KeyError: 'price'"), (True, "the handler of offset 0 has not returned")]
+)
+def test_says_why_a_consumer_is_held_up(log, hangs, why):
+    log.append("a", 1)
+    stop = threading.Event()
+    arguments = ("c", "a", lambda entry: stop.wait() if hangs else {}["price"])
+    consumer = threading.Thread(target=log.consume, args=arguments, kwargs={"stop": stop, "lease": 1})
+    consumer.start()
+    deadline = time.monotonic() + 20
+    while not (failures := log.consumer_failures()) and time.monotonic() < deadline:
+        time.sleep(0.01)
+    stop.set()
+    consumer.join()
+
+    assert failures["c"].startswith(why)
+    assert log.consumer_failures() == {}

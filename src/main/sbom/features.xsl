@@ -37,6 +37,12 @@
           <xsl:with-param name="type">esa</xsl:with-param>
         </xsl:call-template>
       </xsl:for-each>
+      <component type="library" bom-ref="pkg:pypi/httpx">
+        <name>httpx</name>
+        <description>The wheel for Python needs a release from 0.23 to before 1. The package for Node has no dependency.</description>
+        <scope>optional</scope>
+        <purl>pkg:pypi/httpx</purl>
+      </component>
     </xsl:copy>
   </xsl:template>
 

@@ -1,27 +1,31 @@
 """The client that runs in asyncio."""
 
 import asyncio
-import inspect
 import os
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import Any, Literal, cast
-
-import httpx
+from typing import Any, Literal, TypeAlias
+from uuid import UUID
 
 from . import _settings
 from ._calls import Calls, Start, Where, WriteConcern, filter_of
 from ._consumer import Consumer, Options
+from ._decisions import Decision
+from ._event_loop import EventLoop
 from ._nodes import Nodes
-from ._steps import Call, Emit, Pause, Send, Step, Steps, Stopped, T
-from ._types import Appended, Delivery, Entry
+from ._steps import Emit, Steps, Stopped, T
+from ._types import Appended, Delivery, Entry, Erased, StreamInfo
+from ._values import ToJson
+
+Decided: TypeAlias = T | None | Awaitable[T | None]
 
 
 class AsyncLog:
-    """A client of the nodes at these URLs. Make one for an event loop. Functions that it calls may be async.
+    """A client of the nodes at these URLs. Make one, and share it, also between event loops. Handlers may be async.
 
-    `timeout` is the time in seconds for which a request is repeated.
+    `timeout` is the time in seconds for which a request is repeated. `token` may be a function, which is called for each request.
+    `to_json` turns a value that the client cannot store into one that it can.
     """
 
     def __init__(
@@ -29,36 +33,46 @@ class AsyncLog:
         urls: str | Sequence[str],
         *,
         ca_file: str | os.PathLike[str] | None = None,
-        token: str | None = None,
+        token: str | Callable[[], str] | None = None,
         token_file: str | os.PathLike[str] | None = None,
         timeout: float = 30,
+        to_json: ToJson | None = None,
     ) -> None:
-        self._calls = Calls(Nodes(urls, token, token_file), timeout)
-        self._http = _settings.PerProcess(httpx.AsyncHTTPTransport, ca_file)
+        self._calls = Calls(Nodes(urls, token, token_file), timeout, to_json)
+        self._options = _settings.transport(ca_file)
+        self._loops: dict[tuple[int, asyncio.AbstractEventLoop], EventLoop] = {}
 
     @classmethod
-    def from_env(cls, *, timeout: float = 30) -> "AsyncLog":
-        """Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN."""
-        return cls(**_settings.from_env(), timeout=timeout)
+    def from_env(cls, *, timeout: float = 30, to_json: ToJson | None = None) -> "AsyncLog":
+        """Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN.
+
+        During a test with the fixture, the client uses the test's log, whenever it was made.
+        """
+        log = cls(**_settings.from_env(), timeout=timeout)  # a subclass may have no further arguments
+        log._calls.to_json = to_json or log._calls.to_json
+        log._calls.nodes.follows_fixture = True
+        return log
 
     async def append(
         self,
         stream: str,
         value: object,
         *,
-        key: str | None = None,
+        key: str | UUID | None = None,
+        since: int | None = None,
         expect: Mapping[str, int | None] | None = None,
         w: WriteConcern | None = None,
         timeout: float | None = None,
     ) -> Appended:
         """Stores a text as it is, and any other value as JSON. See `append_all` for the options."""
-        return await self.append_all({stream: [value]}, key=key, expect=expect, w=w, timeout=timeout)
+        return await self.append_all({stream: [value]}, key=key, since=since, expect=expect, w=w, timeout=timeout)
 
     async def append_all(
         self,
         values: Mapping[str, Iterable[object]],
         *,
-        key: str | None = None,
+        key: str | UUID | None = None,
+        since: int | None = None,
         expect: Mapping[str, int | None] | None = None,
         w: WriteConcern | None = None,
         timeout: float | None = None,
@@ -67,8 +81,15 @@ class AsyncLog:
 
         With the same `key`, a later call stores nothing either. `expect` says for some streams that they have no entry from an
         offset on, or with None that they are empty; otherwise the call raises ConflictError.
+        A late repeat passes the `since` of its OutcomeUnknownError, so that a forgotten key stores no second copy.
+        Appends that wait at the same time share a request, and keep their order.
         """
-        return await self._run(self._calls.append(values, self._calls.deadline(timeout), key=key, expect=expect, w=w))
+        return await self._here().append(self._calls.pending(values, timeout, key=key, since=since, expect=expect, w=w))
+
+    async def ready(self) -> None:
+        """Waits while the queue of appends is full. Call it before each append that you start as a task."""
+        await asyncio.sleep(0)  # the task of the last append has not begun yet
+        await self._here().ready()
 
     def read(
         self,
@@ -92,23 +113,26 @@ class AsyncLog:
         by their writer. Such a filter leaves erased entries out.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._entries(self._calls.read(streams, selected, start, since, until, log_id))
+        return self._items(self._calls.read(streams, selected, start, since, until, log_id))
 
     def read_newest(
         self,
         streams: str | None = None,
         limit: int | None = None,
         *,
-        start: int | None = None,
+        start: int | Literal["oldest"] | None = None,
         until: datetime | None = None,
         where: Where | None = None,
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
         ignore_case: bool = False,
     ) -> AsyncIterator[Entry]:
-        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time."""
+        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time.
+
+        Raises TrimmedError if it reaches trimmed entries; `start="oldest"` accepts that, as in `read`.
+        """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._entries(self._calls.read_newest(streams, selected, limit, start, until))
+        return self._items(self._calls.read_newest(streams, selected, limit, start, until))
 
     def follow(
         self,
@@ -122,28 +146,62 @@ class AsyncLog:
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
         ignore_case: bool = False,
+        caught_up: Callable[[int], object] | None = None,
         stop: asyncio.Event | None = None,
     ) -> AsyncIterator[Entry]:
         """As `read`, and then yields each new entry until `stop` is set. It waits through outages of the log.
 
-        With `erasures`, the erasures that select these streams come in order with the entries.
+        With `erasures`, the erasures that select these streams come in order with the entries. `caught_up` is called once the
+        loop has handled what the log had at the start, and after each later page. It gets the offset below which the loop has
+        everything.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        steps = self._calls.follow(streams, selected, start, since, log_id, erasures, self._is_stopped(stop))
-        return self._entries(steps, self._is_stopped(stop))
+        steps = self._calls.follow(streams, selected, start, since, log_id, erasures, caught_up, self._is_stopped(stop))
+        return self._items(steps, self._is_stopped(stop))
 
     async def decide(
         self,
         stream: str,
-        decision: Callable[[list[Entry]], Iterable[object] | None | Awaitable[Iterable[object] | None]],
+        decision: Callable[[list[Entry]], Decided[Iterable[object]]],
         *,
+        start: int = 0,
+        accept_erased: bool = False,
         timeout: float | None = None,
     ) -> Appended | None:
-        """Reads a stream, and appends the values that `decision` returns, unless another writer was faster. Then it starts again.
+        """Reads a stream, and appends the values that `decision` returns. After a faster writer, it decides again.
 
-        Returns None if there is nothing to append. Raises TrimmedError or ErasedError if the stream has lost entries.
+        Returns None if there is nothing to append. The read begins at `start`, such as the offset of a snapshot.
+        Raises TrimmedError or ErasedError if entries from there on are lost; `accept_erased` leaves erased ones out instead.
         """
-        return await self._run(self._calls.decide(stream, decision, self._calls.deadline(timeout)))
+        return await self._here().run(Decision(self._calls, [stream], {stream: start}, accept_erased, timeout).of_one(decision))
+
+    async def decide_all(
+        self,
+        streams: Sequence[str],
+        decision: Callable[[dict[str, list[Entry]]], Decided[Mapping[str, Iterable[object]]]],
+        *,
+        start: Mapping[str, int] | None = None,
+        accept_erased: bool = False,
+        timeout: float | None = None,
+    ) -> Appended | None:
+        """As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `append_all`."""
+        return await self._here().run(Decision(self._calls, streams, start or {}, accept_erased, timeout).of_all(decision))
+
+    async def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
+        """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
+        return await self._here().run(self._calls.erase({"streams": streams}, until, reason))
+
+    async def erase_entry(self, offset: int, reason: str = "") -> Erased:
+        """Erases one message."""
+        return await self._here().run(self._calls.erase({"offset": offset}, None, reason))
+
+    def streams(self, prefix: str = "") -> AsyncIterator[StreamInfo]:
+        """Yields the streams whose names start with a prefix, in the order of their names, as one node knows them."""
+        return self._items(self._calls.streams(prefix))
+
+    def consumer_failures(self) -> dict[str, str]:
+        """Says for each running consumer of this client why it is held up, if it is. Sends no request."""
+        return self._calls.failures()
 
     async def consume(
         self,
@@ -166,12 +224,13 @@ class AsyncLog:
         With `erasures`, the handler also gets the erasures of these streams, and none of those is set aside.
         """
         options = Options(attempts, lease, pause_after, start, erasures)
-        await self._run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
+        await self._here().run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     async def close(self) -> None:
-        """Closes the connections. Stop consumers first, so that they can release their names."""
+        """Finishes the waiting appends, and closes the connections. Stop consumers first, so that they release their names."""
+        await asyncio.sleep(0)  # the task of the last append may not have begun yet
         self._calls.nodes.is_closed = True
-        await self._http.get().aclose()
+        await self._here().close()
 
     async def __aenter__(self) -> "AsyncLog":
         return self
@@ -182,65 +241,19 @@ class AsyncLog:
     def _is_stopped(self, stop: asyncio.Event | None) -> Callable[[], bool]:
         return lambda: self._calls.nodes.is_closed or stop is not None and stop.is_set()
 
-    async def _entries(self, steps: Steps[None], is_stopped: Callable[[], bool] = bool) -> AsyncIterator[Entry]:
+    async def _items(self, steps: Steps[None], is_stopped: Callable[[], bool] = bool) -> AsyncIterator[Any]:
         with suppress(Stopped):
-            while isinstance(step := await self._advance(steps), Emit):
-                for entry in step.entries:
+            while isinstance(step := await self._here().advance(steps), Emit):
+                for item in step.items:
                     if is_stopped():
                         return
-                    yield entry
+                    yield item
 
-    async def _run(self, steps: Steps[T]) -> T:
-        return cast(T, await self._advance(steps))
-
-    async def _advance(self, steps: Steps[T]) -> T | Emit:
-        """Carries steps out until they end, or have entries for the caller."""
-        resume: Callable[[Any], Step] = steps.send
-        result: Any = None
-        while True:
-            try:
-                step = resume(result)
-            except StopIteration as end:
-                return cast(T, end.value)
-            if isinstance(step, Emit):
-                return step
-            try:
-                resume, result = steps.send, await self._carry_out(step)
-            except BaseException as error:
-                resume, result = steps.throw, error
-
-    async def _carry_out(self, step: Send | Pause | Call) -> Any:
-        if isinstance(step, Pause):
-            return await asyncio.sleep(max(0, step.seconds))
-        if isinstance(step, Call):
-            return await self._call(step)
-        # In a task of its own, because older releases of anyio lose a cancellation that comes while they connect.
-        sending = asyncio.ensure_future(self._send(step.request))
-        try:
-            return await asyncio.shield(sending)
-        finally:
-            sending.cancel()
-
-    async def _send(self, request: httpx.Request) -> httpx.Response:
-        response = await self._http.get().handle_async_request(request)
-        try:
-            await response.aread()
-        finally:
-            await response.aclose()
-        return response
-
-    async def _call(self, call: Call) -> Any:
-        result = call.function(call.argument)
-        if not inspect.isawaitable(result):
-            return result
-        running = asyncio.ensure_future(result)
-        try:
-            while call.meanwhile is not None and not (await asyncio.wait([running], timeout=call.seconds))[0]:
-                await self._run(call.meanwhile())
-            await asyncio.wait([running])
-            if running.cancelled():  # not this task, so it counts as a failure of the function
-                raise RuntimeError("The function has ended with a CancelledError")
-            return running.result()
-        finally:
-            if running.cancel():
-                await asyncio.wait([running])  # the name is released only when the handler has ended
+    def _here(self) -> EventLoop:
+        """A connection works only in the loop and the process that have opened it."""
+        key = (os.getpid(), asyncio.get_running_loop())
+        if key not in self._loops:
+            for ended in [other for other in list(self._loops) if other[1].is_closed()]:
+                self._loops.pop(ended, None)
+            self._loops[key] = EventLoop(self._calls.nodes, self._options)
+        return self._loops[key]

@@ -1,7 +1,5 @@
-"""The rules of appending, reading and deciding."""
+"""The rules of single calls."""
 
-import json
-import random
 import re
 import time
 import uuid
@@ -11,9 +9,11 @@ from datetime import datetime, timezone
 from typing import Any, Literal, TypeAlias
 from urllib.parse import urlencode
 
+from ._appends import Pending
 from ._nodes import HopelessError, Nodes, Warnings
 from ._steps import Call, Emit, Pause, Steps
-from ._types import Appended, ConflictError, Entry, ErasedError, TrimmedError, UnavailableError
+from ._types import Entry, Erased, RefusedError, StreamInfo, TrimmedError, UnavailableError
+from ._values import ToJson, messages_of, text_of
 
 Start: TypeAlias = int | Literal["oldest", "end"]
 WriteConcern: TypeAlias = int | Literal["majority", "all"]
@@ -25,9 +25,6 @@ POLL_MS = 1_000
 
 # A node answers an append within twice this time, and so before the client takes it for silent.
 APPEND_MS = 2_000
-
-# The age up to which a known offset is good enough to tell a node when an append was first sent.
-KNOWN_SECONDS = 5
 
 _NAME = r"[A-Za-z0-9_.~:-]"
 
@@ -55,16 +52,6 @@ def path_of(streams: str | None) -> str:
     return f"v1/streams/{require_stream(streams)}?"
 
 
-def text_of(value: object) -> str:
-    return value if isinstance(value, str) else json.dumps(value, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
-
-
-def _messages(values: Iterable[object]) -> list[str]:
-    if isinstance(values, (str, bytes, Mapping)):
-        raise TypeError(f"Expected a list of values, not one {type(values).__name__}")
-    return [text_of(value) for value in values]
-
-
 def filter_of(where: Where | None, contains: str | Sequence[str] | None, by: str | None, ignore_case: bool) -> Query:
     """The parameters of a read. The node checks them."""
     if not all(isinstance(value, (str, int, float)) for value in (where or {}).values()):
@@ -86,48 +73,64 @@ def _beginning(start: Start, since: datetime | None) -> Query:
 class Calls:
     """Thread-safe."""
 
-    def __init__(self, nodes: Nodes, timeout: float) -> None:
+    def __init__(self, nodes: Nodes, timeout: float, to_json: ToJson | None) -> None:
         self.nodes = nodes
         self._timeout = timeout
-        self._known = (0, float("-inf"))  # an offset that the log had reached, and when
+        self.to_json = to_json
+        self.consumers: dict[object, Callable[[], dict[str, str]]] = {}  # gives the present failure of each running one
 
     def deadline(self, timeout: float | None = None) -> float:
         return time.monotonic() + (self._timeout if timeout is None else timeout)
 
-    def append(
+    def failures(self) -> dict[str, str]:
+        return {name: why for failure in list(self.consumers.values()) for name, why in failure().items()}
+
+    def pending(
         self,
         values: Mapping[str, Iterable[object]],
-        deadline: float,
+        timeout: float | None,
         *,
-        key: str | None = None,
+        key: str | uuid.UUID | None = None,
+        since: int | None = None,
         expect: Mapping[str, int | None] | None = None,
         log_id: str = "",
         w: WriteConcern | None = None,
-    ) -> Steps[Appended]:
-        entries = [{"stream": require_stream(stream), "messages": _messages(some)} for stream, some in values.items()]
-        members = {"entries": entries, "expect": expect and dict(expect), "w": w, "timeoutMs": APPEND_MS}
-        body = text_of({name: value for name, value in members.items() if value not in (None, {})}).encode()
-        if key is not None and not re.fullmatch(r"[!-~]([ -~]{0,198}[!-~])?", key):
-            raise ValueError("A key must have 1 to 200 printable ASCII characters, and no space at its ends")
-        headers = {"Content-Type": "application/json", "Idempotency-Key": key or str(uuid.uuid4())}
-        if log_id:
-            headers["Log-Id"] = log_id
+    ) -> Pending:
+        """Checks and encodes an append. A `timeout` of the caller also limits the wait in the queue."""
+        key = str(key) if isinstance(key, uuid.UUID) else key
+        if key is not None and not (isinstance(key, str) and re.fullmatch(r"[!-~]([ -~]{0,198}[!-~])?", key)):
+            raise ValueError("A key must be a UUID, or a text of 1 to 200 printable ASCII characters with no space at its ends")
+        if since is not None and (key is None or not isinstance(since, int) or since < 0):
+            raise ValueError("`since` is an offset, and needs the key of the first try")
+        messages = {require_stream(stream): messages_of(some, self.to_json) for stream, some in values.items()}
+        used = key or str(uuid.uuid4())
+        entries = [{"stream": stream, "messages": some} for stream, some in messages.items()]
+        options = {"expect": dict(expect) if expect else None, "w": w, "logId": log_id or None}
+        given: dict[str, object] = {name: value for name, value in options.items() if value is not None}
+        line = text_of({"timeoutMs": APPEND_MS, "key": used, "entries": entries, **given})
+        append = Pending(line.encode()[1:], sum(map(len, messages.values())), used, key is not None, since)
+        append.deadline, append.patience = self.deadline(timeout), self._timeout if timeout is None else 0
+        return append
 
-        # A node that has forgotten keys since this offset refuses a repeat, instead of storing it twice.
-        since = yield from self._recent_offset(deadline)
-        answer = yield from self.nodes.call(
-            "v1/append", deadline, body=body, headers=headers, repeat_headers={"Idempotency-Since": str(since)}
-        )
-        if key is None:  # the caller's key may give an old offset
-            self._known = (answer.body["offset"], time.monotonic())
-        return Appended(answer.body["offset"], answer.body.get("count", 1), answer.log_id)
+    def messages(self, values: Iterable[object] | None) -> list[str]:
+        return messages_of(values or [], self.to_json)
 
-    def _recent_offset(self, deadline: float) -> Steps[int]:
-        if time.monotonic() - self._known[1] > KNOWN_SECONDS:
-            state = (yield from self.nodes.call("v1/cluster", deadline)).body
-            self._known = (state.get("committed", 0), time.monotonic())
-            self.nodes.prefer(state.get("primary", ""))
-        return self._known[0]
+    def erase(self, selection: Mapping[str, object], until: datetime | None, reason: str) -> Steps[Erased]:
+        request: dict[str, object] = {**selection, "reason": reason}
+        if until is not None:
+            request["until"] = _time(until)
+        answer = yield from self.nodes.call("v1/erase", self.deadline(), body=text_of(request).encode())
+        return Erased(answer.body["offset"], answer.body["before"])
+
+    def streams(self, prefix: str) -> Steps[None]:
+        after = ""
+        while True:
+            query = urlencode({"prefix": prefix, "after": after, "limit": PAGE_ENTRIES})
+            found = (yield from self.nodes.call(f"v1/streams?{query}", self.deadline())).body["streams"]
+            yield Emit([StreamInfo(stream["name"], stream["first"], stream["last"]) for stream in found])
+            if len(found) < PAGE_ENTRIES:
+                return
+            after = found[-1]["name"]
 
     def page(
         self,
@@ -143,7 +146,7 @@ class Calls:
         answer = yield from self.nodes.call(
             path_of(streams) + urlencode({"level": "linearizable", "limit": PAGE_ENTRIES, **given}, doseq=True),
             (self.deadline() if deadline is None else deadline) + wait,
-            headers={"Log-Id": log_id} if log_id else {},
+            log_id=log_id,
             wait=wait,
             is_stopped=is_stopped,
         )
@@ -161,7 +164,7 @@ class Calls:
         self, streams: str | None, selected: Query, start: Start, since: datetime | None, until: datetime | None, log_id: str
     ) -> Steps[None]:
         """Ends where the log ended at the first page, so that writers cannot keep the read from ending."""
-        query = {**selected, "until": _time(until), "erased": "show"}
+        query: Query = {**selected, "until": _time(until), "erased": "show"}
         page = yield from self.page(streams, log_id, {**query, **_beginning(start, since)})
         end = page.body["committed"]
         yield Emit(page.entries)
@@ -173,16 +176,23 @@ class Calls:
             yield Emit(page.entries)
 
     def read_newest(
-        self, streams: str | None, selected: Query, limit: int | None, start: int | None, until: datetime | None
+        self,
+        streams: str | None,
+        selected: Query,
+        limit: int | None,
+        start: int | Literal["oldest"] | None,
+        until: datetime | None,
     ) -> Steps[None]:
-        query = {**selected, "order": "newest", "until": _time(until), "erased": "show"}
+        accepts_trim = start == "oldest"
+        start = None if accepts_trim else start
+        query: Query = {**selected, "order": "newest", "until": _time(until), "erased": "show"}
         left = float("inf") if limit is None else limit
         log_id = ""
         while left > 0:
             page = yield from self.page(streams, log_id, {**query, "from": start, "limit": min(left, PAGE_ENTRIES)})
             yield Emit(page.entries)
             left -= len(page.entries)
-            if page.body.get("trimmed") and left > 0:
+            if page.body.get("trimmed") and left > 0 and not accepts_trim:
                 raise TrimmedError(f"The entries before offset {page.body['start']} are trimmed", page.body["start"])
             if not page.body["more"]:
                 return
@@ -196,50 +206,35 @@ class Calls:
         since: datetime | None,
         log_id: str,
         erasures: bool,
+        caught_up: Callable[[int], object] | None,
         is_stopped: Callable[[], bool],
     ) -> Steps[None]:
         """Only the first page has a deadline, so that a wrong URL is noticed."""
-        shown = {**selected, "erased": "show", "erasures": "show" if erasures else None}
+        shown: Query = {**selected, "erased": "show", "erasures": "show" if erasures else None}
         page = yield from self.page(streams, log_id, {**shown, **_beginning(start, since)})
-        yield Emit(page.entries)
+        end = page.body["committed"]
         warnings = Warnings(f"The follower of {streams or 'the log'}")
         while True:
-            query = {**shown, "from": page.next, "waitMs": POLL_MS}
+            yield Emit(page.entries)
+            if caught_up is not None and page.next >= end:
+                yield Call(caught_up, page.next)
+            query: Query = {**shown, "from": page.next, "waitMs": POLL_MS}
+            page = yield from self._poll(streams, page.log_id, query, warnings, is_stopped)
+
+    def _poll(
+        self, streams: str | None, log_id: str, query: Query, warnings: Warnings, is_stopped: Callable[[], bool]
+    ) -> Steps[Page]:
+        while True:
             try:
-                page = yield from self.page(streams, page.log_id, query, self.deadline(10), is_stopped)
+                page = yield from self.page(streams, log_id, query, self.deadline(10), is_stopped)
+                warnings.working()
+                return page
             except HopelessError:
                 raise
             except UnavailableError as error:
                 warnings.failing(error)
-            else:
-                warnings.working()
-                yield Emit(page.entries)
-
-    def decide(self, stream: str, decision: Callable[[list[Entry]], Any], deadline: float) -> Steps[Appended | None]:
-        require_stream(stream)
-        conflicts = 0
-        while True:
-            page = yield from self._whole(stream, deadline)
-            values = _messages((yield Call(decision, page.entries)) or [])
-            if not values:
-                return None
-            try:
-                return (yield from self.append({stream: values}, deadline, expect={stream: page.next}, log_id=page.log_id))
-            except ConflictError:
-                conflicts += 1
-                yield Pause(random.uniform(0, min(0.2, 0.005 * conflicts)))
-                if time.monotonic() >= deadline:
+            except RefusedError as refusal:
+                if refusal.status != 401:  # a token may be renewed late
                     raise
-
-    def _whole(self, stream: str, deadline: float) -> Steps[Page]:
-        """From offset 0, a node refuses a stream that has lost its first entries."""
-        whole = Page([], 0, "", {})
-        end = None
-        while end is None or whole.next < end:
-            page = yield from self.page(stream, whole.log_id, {"from": whole.next}, deadline)
-            if page.body.get("erased"):
-                raise ErasedError(f"{stream} has erased entries, so its state is unknown", type="erased")
-            end = page.body["committed"] if end is None else end
-            whole.entries.extend(page.entries)
-            whole.next, whole.log_id = page.next, page.log_id
-        return whole
+                warnings.failing(refusal)
+                yield Pause(1)

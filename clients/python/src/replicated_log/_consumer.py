@@ -11,7 +11,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any, Literal
 
-from ._calls import PAGE_ENTRIES, POLL_MS, Calls, Page, path_of, text_of
+from ._appends import append_alone
+from ._calls import PAGE_ENTRIES, POLL_MS, Calls, Page, path_of
 from ._nodes import LOGGER, HopelessError, Warnings
 from ._position import HOLD, is_retrying, parse, pruned, records_done
 from ._steps import Call, Pause, Steps, Stopped, WrongFunctionError
@@ -27,11 +28,15 @@ from ._types import (
     TrimmedError,
     UnavailableError,
 )
+from ._values import text_of
 
 PROGRESS_SECONDS = 1
 REFRESH_SECONDS = 3_600
 REQUEST_SECONDS = 10
 RELEASE_SECONDS = 5
+
+# A handler counts as held up after so many leases; by default that is a minute.
+HANGING_LEASES = 4
 HEAD_START_MS = 500
 MAX_SUSPECTS = 1_000
 MAX_COPIED_CHARACTERS = 100_000
@@ -98,8 +103,11 @@ class Consumer:
         self._errors: dict[str, str] = {}  # by the offset of the failing entry
         self._page_entries = PAGE_ENTRIES
         self._interruption: LogError | None = None  # of a renewal beside the handler
+        self._unstored = (0, range(0))  # the generation and the offsets that this instance has handled, but could not store
+        self._call: tuple[int, float] | None = None  # the offset that the handler has, and since when
 
     def run(self) -> Steps[None]:
+        self._calls.consumers[self] = self._failure
         try:
             while True:
                 yield from self._turn()
@@ -111,6 +119,18 @@ class Consumer:
                     yield from self._release()
             if not isinstance(end, Stopped):
                 raise
+        finally:
+            del self._calls.consumers[self]
+
+    def _failure(self) -> dict[str, str]:
+        """Any thread may call this method."""
+        is_failing = "failing" in self._position and self._stored.get("owner") == self._self
+        errors = [f"the entry at offset {offset} fails: {error}" for offset, error in self._errors.items() if is_failing]
+        call = self._call
+        if call is not None and (seconds := time.monotonic() - call[1]) > HANGING_LEASES * self._lease:
+            errors = [f"the handler of offset {call[0]} has not returned for {seconds:.0f} s"]
+        why = self._warnings.failure or "".join(errors)
+        return {self._name: why} if why else {}
 
     def _turn(self) -> Steps[None]:
         """From a read of the position until anything unexpected happens."""
@@ -125,7 +145,7 @@ class Consumer:
             pass
         except LogReplacedError:
             LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored", self._name)
-            self._log_id, self._stored, self._position = "", {}, {}
+            self._log_id, self._stored, self._position, self._unstored = "", {}, {}, (0, range(0))
         except HopelessError:
             raise
         except (UnavailableError, OutcomeUnknownError, RefusedError) as error:
@@ -164,11 +184,19 @@ class Consumer:
         if found["streams"] != self._streams:
             raise self._unusable(f"has a position in {found['streams']}, not in {self._streams}")
 
-        # A copy of this instance's own position is no reason to repeat the entries behind it.
+        # A copy of this instance's own position is no reason to repeat the entries behind it. Neither is a take-over:
+        # instances whose handler outlasts the lease would pass that entry to each other for ever.
         is_same = found.get("owner") == self._self and found.get("generation") == self._position.get("generation")
-        done = max(found["next"], self._position["next"]) if is_same else found["next"]
+        if self._stored.get("owner") == self._self:
+            self._unstored = (self._position.get("generation", 0), range(self._stored["next"], self._position["next"]))
+        generation, handled = self._unstored
+        is_handled = "owner" in found and found.get("generation", 0) == generation and found["next"] in handled
+        self._unstored = self._unstored if is_handled else (0, range(0))
+        done = handled.stop if is_handled else max(found["next"], self._position["next"]) if is_same else found["next"]
         self._stored, self._position = found, {**found, "next": done}
         self._position.pop("waiting", None)
+        if done > found["next"]:
+            self._position.pop("attempts", None)
         if not is_same or done > found["next"]:
             self._position.pop("failing", None)
         return last
@@ -196,8 +224,8 @@ class Consumer:
             yield from self._calls.nodes.tell(f"v1/consumers/{self._name}/errors", text_of(self._errors).encode())
         values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
         sent = time.monotonic()
-        expect = {self._own: self._expected}
-        stored = yield from self._calls.append(values, sent + seconds, expect=expect, log_id=self._log_id)
+        append = self._calls.pending(values, seconds, expect={self._own: self._expected}, log_id=self._log_id)
+        stored = yield from append_alone(self._calls.nodes, append)
         self._expected, self._sent = stored.offset + stored.count, sent
         self._stored, self._position, self._has_progress = position, dict(position), False
 
@@ -232,7 +260,7 @@ class Consumer:
         lease_ms, stored_ms = self._stored.get("leaseMs", 0), last.entries[0].timestamp
         is_stale = self._serial == 0 and time.time() * 1000 >= stored_ms + 2 * lease_ms
         refresh = time.monotonic() + REFRESH_SECONDS
-        offset, unread_ms = self._position["next"], None
+        offset, unread_ms = self._stored["next"], None
         while unread_ms is None:
             yield from self._watch(HEAD_START_MS)
             try:
@@ -415,6 +443,7 @@ class Consumer:
             entry.log_id, entry.offset, entry.timestamp, entry.stream, entry.by, False, entry.message, generation, attempt,
             erasure=entry.erasure,
         )
+        self._call = (entry.offset, time.monotonic())
         try:
             result = yield Call(self._handler, delivery, self._renew, self._lease / 3)
             if inspect.isgenerator(result) or inspect.isasyncgen(result):
@@ -424,6 +453,15 @@ class Consumer:
         except Exception as error:
             self._raise_interruption()
             return error
+        finally:
+            self._call = None
+        silence = time.monotonic() - self._sent
+        if silence > self._lease and self._interruption is None:
+            LOGGER.warning(
+                "Consumer %s could not renew its lease for %.0f s: the handler of offset %s has blocked the event loop, and "
+                "another instance may repeat that entry. Move the work to a thread, or raise `lease`",
+                self._name, silence, entry.offset,
+            )
         return None
 
     def _raise_interruption(self) -> None:

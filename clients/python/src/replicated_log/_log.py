@@ -3,26 +3,28 @@
 import inspect
 import os
 import threading
-import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
-from typing import Any, Literal, cast
-
-import httpx
+from typing import Any, Literal
+from uuid import UUID
 
 from . import _settings
 from ._calls import Calls, Start, Where, WriteConcern, filter_of
 from ._consumer import Consumer, Options
+from ._decisions import Decision
 from ._nodes import Nodes
-from ._steps import Call, Emit, Pause, Send, Step, Steps, Stopped, T, WrongFunctionError
-from ._types import Appended, Delivery, Entry
+from ._steps import Emit, Steps, Stopped
+from ._threads import Threads
+from ._types import Appended, Delivery, Entry, Erased, StreamInfo
+from ._values import ToJson
 
 
 class Log:
     """A client of the nodes at these URLs. Make one, and share it between threads.
 
-    `timeout` is the time in seconds for which a request is repeated.
+    `timeout` is the time in seconds for which a request is repeated. `token` may be a function, which is called for each request.
+    `to_json` turns a value that the client cannot store into one that it can.
     """
 
     def __init__(
@@ -30,36 +32,46 @@ class Log:
         urls: str | Sequence[str],
         *,
         ca_file: str | os.PathLike[str] | None = None,
-        token: str | None = None,
+        token: str | Callable[[], str] | None = None,
         token_file: str | os.PathLike[str] | None = None,
         timeout: float = 30,
+        to_json: ToJson | None = None,
     ) -> None:
-        self._calls = Calls(Nodes(urls, token, token_file), timeout)
-        self._http = _settings.PerProcess(httpx.HTTPTransport, ca_file)
+        self._calls = Calls(Nodes(urls, token, token_file), timeout, to_json)
+        self._options = _settings.transport(ca_file)
+        self._processes: dict[int, Threads] = {}
 
     @classmethod
-    def from_env(cls, *, timeout: float = 30) -> "Log":
-        """Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN."""
-        return cls(**_settings.from_env(), timeout=timeout)
+    def from_env(cls, *, timeout: float = 30, to_json: ToJson | None = None) -> "Log":
+        """Reads REPLICATEDLOG_URL, REPLICATEDLOG_CACERT, and REPLICATEDLOG_TOKEN_FILE or REPLICATEDLOG_TOKEN.
+
+        During a test with the fixture, the client uses the test's log, whenever it was made.
+        """
+        log = cls(**_settings.from_env(), timeout=timeout)  # a subclass may have no further arguments
+        log._calls.to_json = to_json or log._calls.to_json
+        log._calls.nodes.follows_fixture = True
+        return log
 
     def append(
         self,
         stream: str,
         value: object,
         *,
-        key: str | None = None,
+        key: str | UUID | None = None,
+        since: int | None = None,
         expect: Mapping[str, int | None] | None = None,
         w: WriteConcern | None = None,
         timeout: float | None = None,
     ) -> Appended:
         """Stores a text as it is, and any other value as JSON. See `append_all` for the options."""
-        return self.append_all({stream: [value]}, key=key, expect=expect, w=w, timeout=timeout)
+        return self.append_all({stream: [value]}, key=key, since=since, expect=expect, w=w, timeout=timeout)
 
     def append_all(
         self,
         values: Mapping[str, Iterable[object]],
         *,
-        key: str | None = None,
+        key: str | UUID | None = None,
+        since: int | None = None,
         expect: Mapping[str, int | None] | None = None,
         w: WriteConcern | None = None,
         timeout: float | None = None,
@@ -68,8 +80,10 @@ class Log:
 
         With the same `key`, a later call stores nothing either. `expect` says for some streams that they have no entry from an
         offset on, or with None that they are empty; otherwise the call raises ConflictError.
+        A late repeat passes the `since` of its OutcomeUnknownError, so that a forgotten key stores no second copy.
+        Appends that wait at the same time share a request, and keep their order.
         """
-        return self._run(self._calls.append(values, self._calls.deadline(timeout), key=key, expect=expect, w=w))
+        return self._here().append(self._calls.pending(values, timeout, key=key, since=since, expect=expect, w=w))
 
     def read(
         self,
@@ -93,23 +107,26 @@ class Log:
         by their writer. Such a filter leaves erased entries out.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._entries(self._calls.read(streams, selected, start, since, until, log_id))
+        return self._items(self._calls.read(streams, selected, start, since, until, log_id))
 
     def read_newest(
         self,
         streams: str | None = None,
         limit: int | None = None,
         *,
-        start: int | None = None,
+        start: int | Literal["oldest"] | None = None,
         until: datetime | None = None,
         where: Where | None = None,
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
         ignore_case: bool = False,
     ) -> Iterator[Entry]:
-        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time."""
+        """Yields up to `limit` entries, the newest first: from the end, from the offset `start`, or from before a time.
+
+        Raises TrimmedError if it reaches trimmed entries; `start="oldest"` accepts that, as in `read`.
+        """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._entries(self._calls.read_newest(streams, selected, limit, start, until))
+        return self._items(self._calls.read_newest(streams, selected, limit, start, until))
 
     def follow(
         self,
@@ -123,28 +140,62 @@ class Log:
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
         ignore_case: bool = False,
+        caught_up: Callable[[int], object] | None = None,
         stop: threading.Event | None = None,
     ) -> Iterator[Entry]:
         """As `read`, and then yields each new entry until `stop` is set. It waits through outages of the log.
 
-        With `erasures`, the erasures that select these streams come in order with the entries.
+        With `erasures`, the erasures that select these streams come in order with the entries. `caught_up` is called once the
+        loop has handled what the log had at the start, and after each later page. It gets the offset below which the loop has
+        everything.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        steps = self._calls.follow(streams, selected, start, since, log_id, erasures, self._is_stopped(stop))
-        return self._entries(steps, self._is_stopped(stop))
+        steps = self._calls.follow(streams, selected, start, since, log_id, erasures, caught_up, self._is_stopped(stop))
+        return self._items(steps, self._is_stopped(stop))
 
     def decide(
         self,
         stream: str,
         decision: Callable[[list[Entry]], Iterable[object] | None],
         *,
+        start: int = 0,
+        accept_erased: bool = False,
         timeout: float | None = None,
     ) -> Appended | None:
-        """Reads a stream, and appends the values that `decision` returns, unless another writer was faster. Then it starts again.
+        """Reads a stream, and appends the values that `decision` returns. After a faster writer, it decides again.
 
-        Returns None if there is nothing to append. Raises TrimmedError or ErasedError if the stream has lost entries.
+        Returns None if there is nothing to append. The read begins at `start`, such as the offset of a snapshot.
+        Raises TrimmedError or ErasedError if entries from there on are lost; `accept_erased` leaves erased ones out instead.
         """
-        return self._run(self._calls.decide(stream, decision, self._calls.deadline(timeout)))
+        return self._here().run(Decision(self._calls, [stream], {stream: start}, accept_erased, timeout).of_one(decision))
+
+    def decide_all(
+        self,
+        streams: Sequence[str],
+        decision: Callable[[dict[str, list[Entry]]], Mapping[str, Iterable[object]] | None],
+        *,
+        start: Mapping[str, int] | None = None,
+        accept_erased: bool = False,
+        timeout: float | None = None,
+    ) -> Appended | None:
+        """As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `append_all`."""
+        return self._here().run(Decision(self._calls, streams, start or {}, accept_erased, timeout).of_all(decision))
+
+    def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
+        """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
+        return self._here().run(self._calls.erase({"streams": streams}, until, reason))
+
+    def erase_entry(self, offset: int, reason: str = "") -> Erased:
+        """Erases one message."""
+        return self._here().run(self._calls.erase({"offset": offset}, None, reason))
+
+    def streams(self, prefix: str = "") -> Iterator[StreamInfo]:
+        """Yields the streams whose names start with a prefix, in the order of their names, as one node knows them."""
+        return self._items(self._calls.streams(prefix))
+
+    def consumer_failures(self) -> dict[str, str]:
+        """Says for each running consumer of this client why it is held up, if it is. Sends no request."""
+        return self._calls.failures()
 
     def consume(
         self,
@@ -169,12 +220,12 @@ class Log:
         if inspect.iscoroutinefunction(handler):
             raise TypeError("An async function needs AsyncLog")
         options = Options(attempts, lease, pause_after, start, erasures)
-        self._run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
+        self._here().run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     def close(self) -> None:
-        """Closes the connections. Stop consumers first, so that they can release their names."""
+        """Closes the connections, once the waiting appends are done. Stop consumers first, so that they release their names."""
         self._calls.nodes.is_closed = True
-        self._http.get().close()
+        self._here().close_if_due()
 
     def __enter__(self) -> "Log":
         return self
@@ -185,62 +236,15 @@ class Log:
     def _is_stopped(self, stop: threading.Event | None) -> Callable[[], bool]:
         return lambda: self._calls.nodes.is_closed or stop is not None and stop.is_set()
 
-    def _entries(self, steps: Steps[None], is_stopped: Callable[[], bool] = bool) -> Iterator[Entry]:
+    def _items(self, steps: Steps[None], is_stopped: Callable[[], bool] = bool) -> Iterator[Any]:
         with suppress(Stopped):
-            while isinstance(step := self._advance(steps), Emit):
-                for entry in step.entries:
+            while isinstance(step := self._here().advance(steps), Emit):
+                for item in step.items:
                     if is_stopped():
                         return
-                    yield entry
+                    yield item
 
-    def _run(self, steps: Steps[T]) -> T:
-        return cast(T, self._advance(steps))
-
-    def _advance(self, steps: Steps[T]) -> T | Emit:
-        """Carries steps out until they end, or have entries for the caller."""
-        resume: Callable[[Any], Step] = steps.send
-        result: Any = None
-        while True:
-            try:
-                step = resume(result)
-            except StopIteration as end:
-                return cast(T, end.value)
-            if isinstance(step, Emit):
-                return step
-            try:
-                resume, result = steps.send, self._carry_out(step)
-            except BaseException as error:
-                resume, result = steps.throw, error
-
-    def _carry_out(self, step: Send | Pause | Call) -> Any:
-        if isinstance(step, Pause):
-            return time.sleep(max(0, step.seconds))
-        if isinstance(step, Call):
-            return self._call(step)
-        response = self._http.get().handle_request(step.request)
-        try:
-            _settings.send_at_once(response)
-            response.read()
-        finally:
-            response.close()
-        return response
-
-    def _call(self, call: Call) -> Any:
-        """The function runs on the caller's thread, where its database connection and Ctrl-C are."""
-        done = threading.Event()
-
-        def meanwhile() -> None:
-            while call.meanwhile is not None and not done.wait(call.seconds):
-                self._run(call.meanwhile())
-
-        beside = threading.Thread(target=meanwhile, name="replicated-log-lease", daemon=True)
-        beside.start()
-        try:
-            result = call.function(call.argument)
-        finally:
-            done.set()
-            beside.join()
-        if inspect.iscoroutine(result):  # or the entry would count as handled
-            result.close()
-            raise WrongFunctionError("An async function needs AsyncLog")
-        return result
+    def _here(self) -> Threads:
+        """A fork gets new connections. On shared ones, a process would read the answers to another one's requests."""
+        process = os.getpid()
+        return self._processes.get(process) or self._processes.setdefault(process, Threads(self._calls.nodes, self._options))

@@ -1,5 +1,6 @@
 """Sends a request to one node after another, until an answer is final or the time is over."""
 
+import json
 import logging
 import os
 import random
@@ -15,7 +16,7 @@ from typing import Any
 
 import httpx
 
-from ._steps import Pause, Send, Steps, Stopped
+from ._steps import Pause, Send, Steps, Stopped, Turn
 from ._types import ConflictError, LogReplacedError, OutcomeUnknownError, RefusedError, TrimmedError, UnavailableError
 
 LOGGER = logging.getLogger("replicated_log")
@@ -24,6 +25,9 @@ ANSWER_SECONDS = 5
 TELL_SECONDS = 1
 SLOWEST_BYTES_PER_SECOND = 100_000
 LONGEST_PAUSE_SECONDS = 1
+
+# The fixtures for tests name their log here. It replaces the URLs of each client that was made from the environment.
+FIXTURE_URL = "REPLICATEDLOG_FIXTURE_URL"
 
 # After these statuses, another node or a later try may succeed.
 TEMPORARY = {202, 408, 429, 500, 502, 503, 504, 507}
@@ -59,19 +63,27 @@ class Failure:
 class Nodes:
     """Thread-safe. All calls stay with one node until it fails."""
 
-    def __init__(self, urls: str | Sequence[str], token: str | None, token_file: str | os.PathLike[str] | None) -> None:
-        self.urls = [_url(one) for one in (urls.split(",") if isinstance(urls, str) else urls)]
-        if not self.urls:
-            raise ValueError("A log needs the URL of at least one node")
+    def __init__(
+        self, urls: str | Sequence[str], token: str | Callable[[], str] | None, token_file: str | os.PathLike[str] | None
+    ) -> None:
+        self._urls = _urls(urls)
+        self.follows_fixture = False
         self.is_closed = False
-        self._current = 0
+        self.known = (0, float("-inf"))  # an offset that the log had reached, and when
+        self.current = 0
         self._token = token
         self._token_file = token_file
-        self.token()
+        if not callable(token):
+            self.token()
+
+    @property
+    def urls(self) -> list[str]:
+        fixture = self.follows_fixture and os.environ.get(FIXTURE_URL)
+        return _urls(fixture) if fixture else self._urls
 
     def token(self) -> str:
-        """Reads the file for each request, so a renewed token needs no restart."""
-        text = self._token or ""
+        """Reads the file, or calls the function, for each request. So a renewed token needs no restart."""
+        text = (self._token() if callable(self._token) else self._token) or ""
         if self._token_file is not None:
             raw = Path(self._token_file).read_bytes()
             text = raw.decode("utf-16" if raw.startswith((b"\xff\xfe", b"\xfe\xff")) else "utf-8", "replace")
@@ -82,7 +94,7 @@ class Nodes:
 
     def prefer(self, url: str) -> None:
         if url in self.urls:
-            self._current = self.urls.index(url)
+            self.current = self.urls.index(url)
 
     def call(
         self,
@@ -90,60 +102,49 @@ class Nodes:
         deadline: float,
         *,
         body: bytes | None = None,
-        headers: Mapping[str, str] = {},
-        repeat_headers: Mapping[str, str] = {},
+        log_id: str = "",
         wait: float = 0,
         is_stopped: Callable[[], bool] = bool,
     ) -> Steps[Answer]:
-        """Reads, or appends a body. `wait` is the time for which the node may hold a read."""
-        failures: dict[str, Failure] = {}
-        may_be_stored = False
-        tries = 0
+        """Reads, or posts a change that can be repeated. `wait` is the time for which the node may hold a read."""
+        tries = Tries(self)
+        may_be_made = False
         while True:
+            yield from tries.pause(deadline)
             if is_stopped():
                 raise Stopped
-            left = deadline - time.monotonic()
-            is_hopeless = len(failures) == len(set(self.urls)) and all(one.is_hopeless for one in failures.values())
-            if left <= 0 or is_hopeless or self.is_closed:
-                why = "; ".join(f"{url}: {one.why}" for url, one in failures.items()) or "the time was over before a try"
-                why = "The client is closed" if self.is_closed else why
-                if may_be_stored:
-                    raise OutcomeUnknownError(f"The append may be stored. {why}", headers["Idempotency-Key"])
-                raise (HopelessError if is_hopeless or self.is_closed else UnavailableError)(why)
-
-            node = self._current
-            limit = min(left, wait + ANSWER_SECONDS + len(body or b"") / SLOWEST_BYTES_PER_SECOND)
-            all_headers = {**headers, **repeat_headers} if may_be_stored else headers
+            is_hopeless = tries.is_hopeless() or self.is_closed
+            if time.monotonic() >= deadline or is_hopeless:
+                if may_be_made:
+                    raise OutcomeUnknownError(f"The change may be made. {tries.why()}")
+                raise (HopelessError if is_hopeless else UnavailableError)(tries.why())
+            # Each follower needs a connection of its own for its wait.
+            end_turn = bool if wait else (yield Turn(deadline - time.monotonic()))
+            if end_turn is None:
+                raise UnavailableError(f"The client has too many reads at once; {tries.why()}")
             try:
-                result = yield from self._try(self.urls[node], path, body, all_headers, limit)
+                result = yield from tries.next(path, deadline, body=body, log_id=log_id, wait=wait)
             except RefusedError as refusal:
-                if may_be_stored and refusal.status not in FINAL_FOR_ALL_TRIES:
-                    message = f"The append may be stored, and its repeat is refused. {refusal}"
-                    raise OutcomeUnknownError(message, headers["Idempotency-Key"]) from None
+                if may_be_made and refusal.status not in FINAL_FOR_ALL_TRIES:
+                    raise OutcomeUnknownError(f"The change may be made, and its repeat is refused. {refusal}") from None
                 raise
+            finally:
+                end_turn()
             if isinstance(result, Answer):
                 return result
-
-            if limit >= 1 or self.urls[node] not in failures:  # a last, short try would hide the cause
-                failures[self.urls[node]] = result
-            may_be_stored |= body is not None and result.may_be_stored
-            self._current = (node + 1) % len(self.urls)
-            tries += 1
-            if tries % len(self.urls) == 0:
-                longest = min(LONGEST_PAUSE_SECONDS, 0.05 * 2 ** min(tries // len(self.urls), 10))
-                yield Pause(min(random.uniform(longest / 2, longest), deadline - time.monotonic()))
+            may_be_made |= body is not None and result.may_be_stored
 
     def tell(self, path: str, body: bytes) -> Steps[None]:
         """Posts JSON to one node, once. The result does not matter."""
         with suppress(RefusedError):
-            yield from self._try(self.urls[self._current], path, body, {"Content-Type": "application/json"}, TELL_SECONDS)
+            yield from self.send(self.urls[self.current % len(self.urls)], path, TELL_SECONDS, body)
 
     def clean(self, deadline: float) -> Steps[bool]:
         """Empties the log through the testing API of the first node; False if that is not the primary."""
         if (yield from self.call("v1/cluster", deadline)).body.get("role") != "PRIMARY":
             return False
         try:
-            result = yield from self._try(self.urls[0], "test/clean", b"", {}, deadline - time.monotonic())
+            result = yield from self.send(self.urls[0], "test/clean", deadline - time.monotonic(), b"")
         except RefusedError as refusal:
             result = Failure(str(refusal))
         if isinstance(result, Failure):
@@ -151,31 +152,94 @@ class Nodes:
             raise RefusedError(f"{self.urls[0]} was not emptied; {advice}: {result.why}")
         return True
 
-    def _try(self, url: str, path: str, body: bytes | None, headers: Mapping[str, str], limit: float) -> Steps[Answer | Failure]:
+    def send(
+        self, url: str, path: str, limit: float, body: bytes | None = None, log_id: str = "", lines: int = 0
+    ) -> Steps[Answer | Failure]:
+        """One try. `limit` is the longest silence. A body of `lines` appends is answered by as many lines."""
         try:
             token = self.token()
-        except (OSError, ValueError) as error:  # the file is being renewed
-            return Failure(f"cannot use the token file: {error}")
+        except Exception as error:  # the file is being renewed, or the issuer is down
+            return Failure(f"cannot use the token{'' if self._token_file is None else ' file'}: {error}")
+        kind = "" if body is None else "application/x-ndjson" if lines else "application/json"
+        headers = {"Authorization": token and f"Bearer {token}", "Log-Id": log_id, "Content-Type": kind}
         request = httpx.Request(
             "GET" if body is None else "POST",
             f"{url}/api/{path}",
             content=body,
-            headers={**headers, "Authorization": f"Bearer {token}"} if token else headers,
-            extensions={"timeout": dict.fromkeys(("connect", "read", "write", "pool"), limit)},
+            headers={name: value for name, value in headers.items() if value},
+            extensions={"timeout": dict.fromkeys(("connect", "read", "write", "pool"), max(0.001, limit))},
         )
         try:
             response: httpx.Response = yield Send(request)
-        except (httpx.HTTPError, OSError) as error:
+        except Exception as error:  # of any kind, because the request may have been sent
             return _no_answer(error)
         if response.status_code == 401 and self._has_other_token(token):
             return Failure("the token was renewed meanwhile")
-        return _judge(url, response)
+        return _read(url, response, lines)
 
     def _has_other_token(self, token: str) -> bool:
+        """A function may make a new token at each call, so it gets no further try."""
         try:
-            return self.token() != token
+            return not callable(self._token) and self.token() != token
         except (OSError, ValueError):
             return True
+
+
+class Tries:
+    """The tries of one call, at one node after another. Not thread-safe."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._nodes = nodes
+        self._failures: dict[str, Failure] = {}
+        self._count = 0
+        self._node = 0
+        self._due = float("-inf")
+
+    def next(
+        self, path: str, deadline: float, *, body: bytes | None = None, log_id: str = "", wait: float = 0, lines: int = 0
+    ) -> Steps[Answer | Failure]:
+        urls = self._nodes.urls
+        self._node = self._nodes.current % len(urls)
+        limit = min(deadline - time.monotonic(), wait + ANSWER_SECONDS + len(body or b"") / SLOWEST_BYTES_PER_SECOND)
+        result = yield from self._nodes.send(urls[self._node], path, limit, body, log_id, lines)
+        if isinstance(result, Failure):
+            # A last, short try would hide the cause.
+            self.failed(result if limit >= 1 else self._failures.get(urls[self._node], result))
+        return result
+
+    def failed(self, failure: Failure) -> None:
+        urls = self._nodes.urls
+        self._failures[urls[self._node % len(urls)]] = failure
+        self._nodes.current = (self._node + 1) % len(urls)
+        self._count += 1
+        if self._count % len(urls) == 0:
+            longest = min(LONGEST_PAUSE_SECONDS, 0.05 * 2 ** min(self._count // len(urls), 10))
+            self._due = time.monotonic() + random.uniform(longest / 2, longest)
+
+    def succeeded(self) -> None:
+        self._failures, self._count = {}, 0
+
+    def pause(self, deadline: float) -> Steps[None]:
+        """Waits after each round of failures."""
+        if self._due > time.monotonic():
+            yield Pause(min(self._due, deadline) - time.monotonic())
+
+    def is_hopeless(self) -> bool:
+        has_tried_all = len(self._failures) >= len(set(self._nodes.urls))
+        return has_tried_all and all(failure.is_hopeless for failure in self._failures.values())
+
+    def why(self) -> str:
+        causes = "; ".join(f"{url}: {failure.why}" for url, failure in self._failures.items())
+        if self._nodes.is_closed:
+            return f"The client is closed; {causes}".removesuffix("; ")
+        return causes or "the time was over before an answer"
+
+
+def _urls(given: str | Sequence[str]) -> list[str]:
+    urls = [_url(one) for one in (given.split(",") if isinstance(given, str) else given)]
+    if not urls:
+        raise ValueError("A log needs the URL of at least one node")
+    return urls
 
 
 def _url(text: str) -> str:
@@ -185,25 +249,33 @@ def _url(text: str) -> str:
     return url
 
 
-def _judge(url: str, response: httpx.Response) -> Answer | Failure:
+def _read(url: str, response: httpx.Response, lines: int) -> Answer | Failure:
     status = response.status_code
+    is_list = status == 200 and lines > 0
     try:
-        body = response.json()
+        body = {"lines": json.loads(b"[%s]" % b",".join(response.content.splitlines()))} if is_list else response.json()
     except ValueError:
         body = None
     if not isinstance(body, dict):
         body = {}
-    if status == 200:
-        return Answer(body, response.headers.get("Log-Id", "")) if body else Failure("its answer is not that of a node", True)
+    if status == 404 and not body.get("type"):  # a starting node answers like that, too
+        return Failure("404; the node is starting, or the URL is wrong", is_hopeless=httpx.URL(url).path != "/")
+    if status != 200:
+        return judge(status, body, response.headers.get("WWW-Authenticate") or response.reason_phrase)
+    outcomes = [line for line in body.get("lines", ()) if isinstance(line, dict) and ("offset" in line or "status" in line)]
+    if not body or len(outcomes) != lines:
+        return Failure("its answer is not that of a node", True)
+    return Answer(body, response.headers.get("Log-Id", ""))
 
+
+def judge(status: int, body: Mapping[str, Any], reason: str = "") -> Failure:
+    """Raises if the answer is final."""
     problem = str(body.get("type", "")).rpartition(":")[2]
-    why = f"{status} {body.get('detail') or response.headers.get('WWW-Authenticate') or response.reason_phrase}"
+    why = f"{status} {body.get('detail') or reason}"
     if status == 202:
         return Failure("it is stored, but not on enough nodes yet", True)
     if status in TEMPORARY:
         return Failure(why, body.get("appended") != "no")
-    if status == 404 and not problem:  # a starting node answers like that, too
-        return Failure("404; the node is starting, or the URL is wrong", is_hopeless=httpx.URL(url).path != "/")
     if problem == "trimmed":
         raise TrimmedError(why, body.get("start", 0))
     raise {"end-moved": ConflictError, "log-replaced": LogReplacedError}.get(problem, RefusedError)(why, status, problem)
@@ -236,13 +308,16 @@ class Warnings:
     def __init__(self, who: str) -> None:
         self._who = who
         self._due: float | None = None
+        self.failure = ""
 
     def failing(self, why: object) -> None:
+        self.failure = str(why)
         if self._due is None or time.monotonic() >= self._due:
             self._due = time.monotonic() + 30
             LOGGER.warning("%s waits: %s", self._who, why)
 
     def working(self) -> None:
+        self.failure = ""
         if self._due is not None:
             self._due = None
             LOGGER.warning("%s continues", self._who)

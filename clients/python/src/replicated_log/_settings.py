@@ -3,13 +3,13 @@
 import os
 import socket
 import ssl
-from collections.abc import Callable
 from contextlib import suppress
-from typing import Any, Generic
+from typing import Any
 
 import httpx
 
-from ._steps import T
+# The connections that reads share.
+READ_CONNECTIONS = 6
 
 
 def from_env(urls: str = "") -> dict[str, Any]:
@@ -25,6 +25,10 @@ def transport(ca_file: str | os.PathLike[str] | None) -> dict[str, Any]:
         context = ssl.create_default_context(cafile=ca_file)
     except OSError as error:
         raise ValueError(f"{ca_file} is no readable PEM file with certificates: {error}") from None
+    # As for curl and the jar, the file may have an intermediate authority, or one that does not state the uses of its key.
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    if ca_file is not None:
+        context.verify_flags &= ~ssl.VERIFY_X509_STRICT
     # Each follower holds a connection, so their number has no limit. A node closes an idle one after 75 s.
     return {"verify": context, "limits": httpx.Limits(max_connections=None, max_keepalive_connections=100, keepalive_expiry=60)}
 
@@ -33,17 +37,3 @@ def send_at_once(response: httpx.Response) -> None:
     """An older httpx, such as 0.23, lets the body of each further request on this connection wait 40 ms behind its headers."""
     with suppress(OSError):  # the connection has ended
         response.extensions["network_stream"].get_extra_info("socket").setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-
-
-class PerProcess(Generic[T]):
-    """Makes new connections after a fork. On shared ones, a process would read the answers to another one's requests."""
-
-    def __init__(self, make: Callable[..., T], ca_file: str | os.PathLike[str] | None) -> None:
-        options = transport(ca_file)
-        self._make: Callable[[], tuple[int, T]] = lambda: (os.getpid(), make(**options))
-        self._made = self._make()
-
-    def get(self) -> T:
-        if self._made[0] != os.getpid():
-            self._made = self._make()
-        return self._made[1]

@@ -2,11 +2,12 @@
 
 from collections.abc import Callable, Generator
 from dataclasses import dataclass
-from typing import Any, TypeAlias, TypeVar
+from typing import TYPE_CHECKING, Any, TypeAlias, TypeVar
 
 import httpx
 
-from ._types import Entry
+if TYPE_CHECKING:
+    from ._appends import Pending
 
 
 @dataclass(slots=True)
@@ -22,10 +23,24 @@ class Pause:
 
 
 @dataclass(slots=True)
-class Emit:
-    """Gives entries to the caller's loop."""
+class Turn:
+    """Waits for one of the connections that reads share. Results in a function that ends the turn; in None after `seconds`."""
 
-    entries: list[Entry]
+    seconds: float
+
+
+@dataclass(slots=True)
+class Enqueue:
+    """Puts an append into the client's queue. Results in `Appended`, or raises."""
+
+    append: "Pending"
+
+
+@dataclass(slots=True)
+class Emit:
+    """Gives entries, or other results, to the caller's loop."""
+
+    items: list[Any]
 
 
 @dataclass(slots=True)
@@ -43,7 +58,7 @@ class Stopped(Exception):
 
 
 T = TypeVar("T")
-Step: TypeAlias = Send | Pause | Emit | Call
+Step: TypeAlias = Send | Pause | Turn | Enqueue | Emit | Call
 Steps: TypeAlias = Generator[Step, Any, T]
 
 

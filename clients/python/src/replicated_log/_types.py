@@ -46,11 +46,12 @@ class UnavailableError(LogError):
 
 
 class OutcomeUnknownError(LogError):
-    """The append may be in the log, or still arrive there. Repeat it with `key`, and it is stored once."""
+    """The append may be in the log, or still arrive there. Repeat it with `key` and `since`, and it is stored once."""
 
-    def __init__(self, message: str, key: str = "") -> None:
+    def __init__(self, message: str, key: str = "", since: int | None = None) -> None:
         super().__init__(message)
         self.key = key
+        self.since = since
 
 
 class HandlerUnavailableError(Exception):
@@ -67,6 +68,23 @@ class Appended:
     offset: int
     count: int
     log_id: str
+
+
+@dataclass(frozen=True, slots=True)
+class Erased:
+    """A committed erasure, at `offset`. It selects only entries below `before`."""
+
+    offset: int
+    before: int
+
+
+@dataclass(frozen=True, slots=True)
+class StreamInfo:
+    """A stream, and the offsets of its first and last entry."""
+
+    name: str
+    first: int
+    last: int
 
 
 @dataclass(frozen=True, slots=True)

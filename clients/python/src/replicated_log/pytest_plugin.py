@@ -1,4 +1,4 @@
-"""The fixture `log`. pytest finds it once this package is installed."""
+"""The short names of the fixtures. `pytest -p no:replicated_log` turns only these off."""
 
 from collections.abc import Iterator
 
@@ -7,18 +7,17 @@ import pytest
 from ._log import Log
 from .testing import TestLog
 
+pytest_plugins = ["replicated_log.fixtures"]
+
 
 @pytest.fixture(scope="session")
-def log_node() -> Iterator[TestLog]:
+def log_node(replicated_log_node: TestLog) -> TestLog:
     """One node for all tests."""
-    with TestLog() as node:
-        yield node
+    return replicated_log_node
 
 
 @pytest.fixture
-def log(log_node: TestLog, monkeypatch: pytest.MonkeyPatch) -> Iterator[Log]:
-    """A client of an empty log. During the test, REPLICATEDLOG_URL names that log, so `Log.from_env()` finds it."""
-    log_node.empty()
-    monkeypatch.setenv("REPLICATEDLOG_URL", log_node.url)
-    with log_node.client() as client:
+def log(log_node: TestLog) -> Iterator[Log]:
+    """A client of an empty log. During the test, each client of `from_env` uses that log."""
+    with log_node.test() as client:
         yield client

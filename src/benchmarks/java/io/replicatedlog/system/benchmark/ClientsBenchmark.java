@@ -3,17 +3,63 @@ package io.replicatedlog.system.benchmark;
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
+import io.replicatedlog.system.fixture.ReleasedPackages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Measures the clients for Python and Node at the primary of three nodes, after {@code .ci/clients build}. Not a test. */
 class ClientsBenchmark {
 
     private static final int READS = 1_000;
+    private static final int ROUNDS = 5;
+
+    /** More appends at once overload the clients of 0.5.0. */
+    private static final String OLD_BURST = "500";
+
+    private static final String BURST = "100000";
+
+    @Test
+    void shouldMeasureBurstsBesideTheLastRelease(@TempDir Path folder) throws IOException {
+        ReleasedPackages old = ReleasedPackages.unpack(Release.last(), folder.resolve("old"));
+        Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("node_modules")).resolve("replicated-log"),
+                Path.of("clients/node").toAbsolutePath());
+        Path node = Path.of("src/benchmarks/clients/burst.mjs");
+        String python = "src/benchmarks/clients/burst.py";
+        Map<String, List<String>> programs = new LinkedHashMap<>();
+        programs.put("Python", List.of(Program.python(), "-B", python, BURST));
+        programs.put(
+                "Node",
+                List.of("node", Files.copy(node, folder.resolve("burst.mjs")).toString(), BURST));
+        programs.put("Python, last release", old.python(python, OLD_BURST));
+        programs.put("Node, last release", old.node(node, OLD_BURST));
+        try (LibertyCluster cluster = LibertyCluster.start("bench-bursts", 2, Map.of("JVM_ARGS", ""))) {
+            for (int round = 0; round < ROUNDS; round++) {
+                programs.forEach((name, command) -> say(
+                        "%s: %s/s at once, %s/s one at a time; %s failed; %s connections; in order: %s",
+                        (Object[]) (name + "\t"
+                                        + new Program(command.toArray(String[]::new))
+                                                .with("PYTHONPATH", "clients/python/src")
+                                                .with(
+                                                        "REPLICATEDLOG_URL",
+                                                        cluster.primary().url())
+                                                .output()
+                                                .strip()
+                                                .replace(' ', '\t'))
+                                .split("\t")));
+            }
+        }
+    }
 
     @Test
     void shouldMeasureBothClients() throws Exception {

@@ -1,21 +1,25 @@
 package io.replicatedlog.system.clients;
 
+import static java.util.stream.Collectors.joining;
+
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.DecideOptions;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogReplacedException;
-import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.NewestPage;
 import io.replicatedlog.client.OutcomeUnknownException;
 import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.client.StreamInfo;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +28,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Makes the calls of {@code clients/scenarios.txt} with the Java client. */
 record JavaDriver(LogClient log, String stream, List<String> words, Map<String, String> options) {
@@ -60,7 +66,19 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                 join(log.appendAll(new AtomicAppend().add(stream, words.get(0)).add(words.get(1), words.get(2))));
                 yield OK;
             }
-            case "decide" -> decide(log.stream(stream));
+            case "append-each" -> appendEach(words.stream());
+            case "append-many" ->
+                appendEach(IntStream.rangeClosed(1, Integer.parseInt(words.get(0)))
+                                .mapToObj(Integer::toString))
+                        .replace("ok ", "");
+            case "decide" -> decide();
+            case "decide-all" -> decideAll(words.get(0));
+            case "erase" -> join(log.erase(stream, "a test").thenApply(erased -> OK));
+            case "streams" ->
+                join(log.streams(stream, "", PAGE)).stream()
+                        .map(StreamInfo::name)
+                        .collect(joining(" "));
+            case "view" -> view();
             case "read" -> read(feed().withErased());
             case "newest" -> newest(feed(), Integer.parseInt(words.get(0)));
             case "follow" -> follow(Integer.parseInt(words.get(0)));
@@ -78,26 +96,53 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
     private String append() {
         AppendOptions keyed =
                 options.containsKey("key") ? new AppendOptions().key(options.get("key")) : new AppendOptions();
-        join(log.stream(stream).append(words.get(0), options.containsKey("expect") ? keyed.expectedEmpty() : keyed));
+        AppendOptions late = options.containsKey("since") ? keyed.since(Long.parseLong(options.get("since"))) : keyed;
+        join(log.stream(stream).append(words.get(0), options.containsKey("expect") ? late.expectedEmpty() : late));
         return OK;
     }
 
-    /** The loop of {@code docs/java-client.md}. */
-    private static String decide(LogStream of) {
-        while (true) {
-            FeedPage all = join(of.readAll());
-            if (all.trimmed() || all.erased()) {
-                return all.trimmed() ? "refused trimmed" : "refused erased";
-            }
-            try {
-                join(of.append("saw-" + all.entries().size(), new AppendOptions().expectedEnd(all.next())));
-                return OK;
-            } catch (CompletionException e) {
-                if (!(e.getCause() instanceof RefusedException refused && "end-moved".equals(refused.type()))) {
-                    throw e;
-                }
-            }
-        }
+    private String appendEach(Stream<String> values) {
+        return values
+                .map(value -> log.stream(stream)
+                        .append(
+                                value.replace("!", ""),
+                                value.endsWith("!") ? new AppendOptions().expectedEmpty() : new AppendOptions())
+                        .handle((appended, failure) ->
+                                failure == null ? OK : ((RefusedException) NoAnswer.unwrap(failure)).type()))
+                .toList()
+                .stream()
+                .map(JavaDriver::join)
+                .collect(joining(" "));
+    }
+
+    private String decide() {
+        DecideOptions start = new DecideOptions().startAt(stream, Long.parseLong(options.getOrDefault("from", "0")));
+        join(log.stream(stream)
+                .decide(
+                        options.containsKey("erased") ? start.acceptErased() : start,
+                        entries -> List.of("saw-" + entries.size())));
+        return OK;
+    }
+
+    private String decideAll(String other) {
+        join(log.decide(List.of(stream, other), new DecideOptions(), all -> {
+            String saw = "saw-" + (all.get(stream).size() + all.get(other).size());
+            return new AtomicAppend().add(stream, saw).add(other, saw);
+        }));
+        return OK;
+    }
+
+    /** In Java, a view reads the pages up to the end, and then follows from there. */
+    private String view() {
+        int count = 0;
+        FeedPage page;
+        Bookmark from = Bookmark.START;
+        do {
+            page = join(feed().read(from, PAGE, Level.LINEARIZABLE));
+            count += page.entries().size();
+            from = page.next();
+        } while (page.hasMore());
+        return count + " entries below " + from.offset();
     }
 
     private String read(Feed feed) {
@@ -111,7 +156,7 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
         return String.join(" ", found);
     }
 
-    private static String newest(Feed feed, int count) {
+    private String newest(Feed feed, int count) {
         List<String> found = new ArrayList<>();
         NewestPage page = null;
         while (page == null || page.hasMore() && found.size() < count) {
@@ -122,7 +167,7 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
                             : feed.readBefore(page.next(), limit, Level.LINEARIZABLE));
             page.entries().forEach(entry -> found.add(entry.message()));
         }
-        return page.trimmed() ? "refused trimmed" : String.join(" ", found);
+        return page.trimmed() && !options.containsKey("trimmed") ? "refused trimmed" : String.join(" ", found);
     }
 
     private String follow(int count) {

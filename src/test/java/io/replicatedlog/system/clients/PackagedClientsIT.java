@@ -10,6 +10,7 @@ import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -171,9 +172,42 @@ class PackagedClientsIT {
                 .contains("unknown authority", "REPLICATEDLOG_CACERT");
     }
 
+    @Test
+    void shouldTrustAnIntermediateAuthority() {
+        String port = Integer.toString(LibertyCluster.freePort());
+        shell("""
+                new() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout $1.key -out $1.pem -subj /CN=$1 "${@:2}"; }
+                new root
+                new intermediate -CA root.pem -CAkey root.key
+                new localhost -CA intermediate.pem -CAkey intermediate.key -addext subjectAltName=IP:127.0.0.1
+                """).output();
+        Program server = start(new Program("node", "-e", """
+                https.createServer({ key: fs.readFileSync('localhost.key'), cert: fs.readFileSync('localhost.pem') },
+                    (_, answer) => answer.end('{"streams":[{"name":"found","first":0,"last":0}]}'))
+                  .listen(process.argv[1], '127.0.0.1', () => console.log('listening'))""", port).in(folder));
+        soon().until(() -> server.printed().contains("listening"));
+
+        assertThat(shell("""
+                        venv/bin/python -c 'from replicated_log import Log; print(next(Log.from_env().streams()).name)'
+                        node -e 'require("replicated-log").Log.fromEnv().streams().next().then(({ value }) => console.log(value.name))'
+                        """)
+                        .with("REPLICATEDLOG_URL", "https://127.0.0.1:" + port)
+                        .with("REPLICATEDLOG_CACERT", "intermediate.pem")
+                        .output())
+                .isEqualToIgnoringWhitespace("found found");
+    }
+
+    @Test
+    void shouldPackTheCodeForNodeFromAClone() {
+        assertThat(shell("""
+                        mkdir clone && git -C "$ROOT" archive HEAD:clients/node | tar -x -C clone && cd clone
+                        npm ci --silent --no-audit && npm pack --silent && tar tzf *.tgz
+                        """).output()).contains("package/dist/index.js", "package/dist/cjs/index.js");
+    }
+
     /** A program that consumes must still run when its time is over. */
     @ParameterizedTest
-    @ValueSource(strings = {"python-client", "node-client", "audit", "events", "consume", "../README"})
+    @ValueSource(strings = {"python-client", "node-client", "clients", "audit", "events", "consume", "../README"})
     void shouldRunTheProgramsOfAPage(String page) throws IOException {
         pay(0, 1);
         var blocks = Pattern.compile("(?s)```(python|js)\\n(.*?)```")

@@ -1,0 +1,20 @@
+// The real clock. These are taken at the start, so the fake timers of a test leave them alone.
+
+import { performance } from 'node:perf_hooks';
+import * as timers from 'node:timers';
+
+export const { setTimeout, clearTimeout, setInterval, clearInterval } = timers;
+export const now = performance.now.bind(performance);
+
+/** Waits, but not beyond an abort. */
+export function pause(ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    const end = () => {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', end);
+      resolve();
+    };
+    const timer = setTimeout(end, signal?.aborted ? 0 : Math.max(0, ms));
+    signal?.addEventListener('abort', end);
+  });
+}

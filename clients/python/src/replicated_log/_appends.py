@@ -1,0 +1,215 @@
+"""The queue of appends. Those that wait share one request, and each has its own outcome."""
+
+import time
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+from ._nodes import FINAL_FOR_ALL_TRIES, Answer, Failure, Nodes, Tries, judge
+from ._steps import Steps
+from ._types import Appended, LogError, OutcomeUnknownError, RefusedError, UnavailableError
+
+# The limits of one request. A longer append has a request of its own.
+REQUEST_APPENDS = 1_000
+REQUEST_MESSAGES = 10_000
+REQUEST_BYTES = 1 << 20
+
+# From these on, the queue is full.
+QUEUE_APPENDS = 10_000
+QUEUE_BYTES = 16 << 20
+
+# The age up to which a known offset is good enough to tell a node when an append was first sent.
+KNOWN_SECONDS = 5
+
+# A node has not tried this append, because an earlier one must be repeated.
+SKIPPED = 424
+
+
+class Pending:
+    """One append, from its call to its outcome."""
+
+    __slots__ = ("members", "key", "has_own_key", "count", "since", "may_be_stored", "patience", "deadline", "outcome", "notify")
+
+    def __init__(self, members: bytes, count: int, key: str, has_own_key: bool, since: int | None) -> None:
+        self.members = members  # of its line, with the closing brace
+        self.count = count
+        self.key = key
+        self.has_own_key = has_own_key
+        self.since = since  # an offset that the log had reached before the first try
+        self.may_be_stored = since is not None
+        self.deadline = 0.0
+        self.patience = 0.0  # until the first try, each success of the queue moves the deadline this far ahead
+        self.outcome: Appended | LogError | None = None
+        self.notify: Callable[[], object] = bool
+
+    def line(self) -> bytes:
+        """A node that has forgotten keys since that offset refuses a repeat, instead of storing it twice."""
+        return b'{"since":%d,%s\n' % (self.since or 0, self.members) if self.may_be_stored else b"{%s\n" % self.members
+
+    def unknown(self, why: str) -> OutcomeUnknownError:
+        return OutcomeUnknownError(f"The append may be stored. {why}", self.key, self.since)
+
+    def result(self) -> Appended:
+        if isinstance(self.outcome, Appended):
+            return self.outcome
+        raise self.outcome or self.unknown("It has no answer yet")
+
+
+class AppendQueue:
+    """One request is under way at a time, so the log gets the appends in their order. Not thread-safe."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._nodes = nodes
+        self._waiting: deque[Pending] = deque()  # also those that have an outcome, until they reach the front
+        self._tries = Tries(nodes)
+        self._request_appends = REQUEST_APPENDS
+        self._succeeded = float("-inf")
+        self._bytes = 0
+        self.size = 0
+
+    def add(self, append: Pending) -> None:
+        if self.size == 0:
+            self._tries = Tries(self._nodes)
+        self.size += 1
+        self._bytes += len(append.members)
+        if self._nodes.is_closed:
+            self.give_up(append, "The client is closed")
+        else:
+            self._waiting.append(append)
+
+    def is_full(self) -> bool:
+        return self.size >= QUEUE_APPENDS or self._bytes >= QUEUE_BYTES
+
+    def seconds_left(self, append: Pending) -> float:
+        """A wait behind other appends does not count while those succeed."""
+        return max(append.deadline, self._succeeded + append.patience) - time.monotonic()
+
+    def give_up(self, append: Pending, why: str = "") -> LogError | None:
+        """Ends an append without an answer. Returns its error; None if it has succeeded before."""
+        why = why or self._tries.why()
+        self._settle(append, append.unknown(why) if append.may_be_stored else UnavailableError(why))
+        return append.outcome if isinstance(append.outcome, LogError) else None
+
+    def give_up_all(self, why: str = "") -> None:
+        while self._waiting:
+            self.give_up(self._waiting.popleft(), why)
+
+    def _settle(self, append: Pending, outcome: Appended | LogError) -> None:
+        if append.outcome is None:
+            append.outcome = outcome
+            self.size -= 1
+            self._bytes -= len(append.members)
+            append.notify()
+
+    def _refuse(self, append: Pending, refusal: RefusedError) -> None:
+        is_final = not append.may_be_stored or refusal.status in FINAL_FOR_ALL_TRIES
+        self._settle(append, refusal if is_final else append.unknown(f"Its repeat is refused. {refusal}"))
+
+    def attempt(self, deadline: float) -> Steps[None]:
+        """Sends the first appends once."""
+        tries = self._tries
+        try:
+            yield from tries.pause(deadline)
+            if self.size > 0 and time.monotonic() < deadline and (yield from self._knows_offset(tries, deadline)):
+                yield from self._send(tries, self._next_request(), deadline)
+        except RefusedError as refusal:  # of the question for the offset
+            for append in self._next_request():
+                self._refuse(append, refusal)
+        if tries is self._tries and tries.is_hopeless():
+            self.give_up_all()
+
+    def _knows_offset(self, tries: Tries, deadline: float) -> Steps[bool]:
+        if time.monotonic() - self._nodes.known[1] <= KNOWN_SECONDS:
+            return True
+        state = yield from tries.next("v1/cluster", deadline)
+        if isinstance(state, Failure):
+            return False
+        self._nodes.known = (state.body.get("committed", 0), time.monotonic())
+        self._nodes.prefer(state.body.get("primary", ""))
+        return True
+
+    def _next_request(self) -> list[Pending]:
+        request: list[Pending] = []
+        size = messages = 0
+        while self._waiting and len(request) < self._request_appends:
+            append = self._waiting[0]
+            if append.outcome is None:
+                size, messages = size + len(append.members), messages + append.count
+                if request and (size > REQUEST_BYTES or messages > REQUEST_MESSAGES):
+                    break
+                request.append(append)
+            self._waiting.popleft()
+        self._waiting.extendleft(reversed(request))
+        return request
+
+    def _send(self, tries: Tries, request: list[Pending], deadline: float) -> Steps[None]:
+        if not request:
+            return
+        body = b"".join(append.line() for append in request)
+        before = [append.may_be_stored for append in request]
+        for append in request:
+            append.deadline, append.patience = max(append.deadline, self._succeeded + append.patience), 0
+            append.since = self._nodes.known[0] if append.since is None else append.since
+            append.may_be_stored = True
+
+        def stored_nothing() -> None:
+            for append, may_be_stored in zip(request, before):
+                append.may_be_stored = may_be_stored
+
+        try:
+            answer = yield from tries.next("v1/appends", deadline, body=body, lines=len(request))
+        except RefusedError as refusal:
+            stored_nothing()
+            if len(request) > 1 and refusal.status in (400, 413):  # one line may be the cause, or a lower limit of the log
+                self._request_appends = len(request) // 2
+            else:
+                for append in request:
+                    self._refuse(append, refusal)
+            return
+        if isinstance(answer, Answer):
+            self._read(tries, answer, list(zip(request, before)))
+        elif not answer.may_be_stored:
+            stored_nothing()
+
+    def _read(self, tries: Tries, answer: Answer, request: list[tuple[Pending, bool]]) -> None:
+        failure = None
+        size = self.size
+        for (append, may_have_been_stored), line in zip(request, answer.body["lines"]):
+            append.may_be_stored = may_have_been_stored
+            try:
+                unfinished = self._read_line(append, line, answer.log_id)
+            except RefusedError as refusal:
+                self._refuse(append, refusal)
+                continue
+            if unfinished is not None:
+                append.may_be_stored |= unfinished.may_be_stored
+                failure = failure or unfinished
+        if self.size < size:
+            self._succeeded = time.monotonic()
+            self._request_appends = min(REQUEST_APPENDS, 2 * self._request_appends)
+            tries.succeeded()
+        if failure is not None:
+            tries.failed(failure)
+
+    def _read_line(self, append: Pending, line: dict[str, Any], log_id: str) -> Failure | None:
+        status = line.get("status", 200 if line.get("satisfied", True) else 202)
+        if status == SKIPPED:
+            return Failure(f"{status} {line.get('detail')}")
+        if status != 200:
+            return judge(status, line)
+        self._settle(append, Appended(line["offset"], line.get("count", 1), log_id))
+        if not append.has_own_key:  # the caller's key may give an old offset
+            self._nodes.known = (line["offset"], time.monotonic())
+        return None
+
+
+def append_alone(nodes: Nodes, append: Pending) -> Steps[Appended]:
+    """For an append that must not wait behind others, such as the renewal of a lease."""
+    queue = AppendQueue(nodes)
+    queue.add(append)
+    while append.outcome is None:
+        if queue.seconds_left(append) > 0:
+            yield from queue.attempt(append.deadline)
+        else:
+            queue.give_up(append)
+    return append.result()

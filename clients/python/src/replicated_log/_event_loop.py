@@ -1,0 +1,154 @@
+"""Carries steps out in an event loop."""
+
+import asyncio
+import inspect
+from collections.abc import AsyncGenerator, Callable
+from typing import Any, cast
+
+import httpx
+
+from . import _settings
+from ._appends import AppendQueue, Pending
+from ._nodes import LOGGER, Nodes
+from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn
+from ._types import Appended, OutcomeUnknownError
+
+
+class EventLoop:
+    """The connections and the queue of one event loop. A task sends the requests while appends wait."""
+
+    def __init__(self, nodes: Nodes, options: dict[str, Any]) -> None:
+        self._http = httpx.AsyncHTTPTransport(**options)
+        self._turns = asyncio.Semaphore(_settings.READ_CONNECTIONS)
+        self._queue = AppendQueue(nodes)
+        self._sender: asyncio.Task[None] | None = None
+        self._has_room = asyncio.Event()
+        self._lifetime: AsyncGenerator[None, None] | None = None
+
+    async def run(self, steps: Steps[T]) -> T:
+        return cast(T, await self.advance(steps))
+
+    async def advance(self, steps: Steps[T]) -> T | Emit:
+        """Carries steps out until they end, or have results for the caller."""
+        resume: Callable[[Any], Step] = steps.send
+        result: Any = None
+        while True:
+            try:
+                step = resume(result)
+            except StopIteration as end:
+                return cast(T, end.value)
+            if isinstance(step, Emit):
+                return step
+            try:
+                resume, result = steps.send, await self._carry_out(step)
+            except BaseException as error:
+                resume, result = steps.throw, error
+
+    async def _carry_out(self, step: Send | Pause | Turn | Enqueue | Call) -> Any:
+        if isinstance(step, Pause):
+            return await asyncio.sleep(max(0, step.seconds))
+        if isinstance(step, Turn):
+            return await self._turn(step.seconds)
+        if isinstance(step, Enqueue):
+            return await self.append(step.append)
+        if isinstance(step, Call):
+            return await self._call(step)
+        if self._lifetime is None:
+            self._lifetime = self._close_with_the_loop()
+            await anext(self._lifetime)
+        # In a task of its own, because older releases of anyio lose a cancellation that comes while they connect.
+        sending = asyncio.ensure_future(self._send(step.request))
+        try:
+            return await asyncio.shield(sending)
+        finally:
+            sending.cancel()
+
+    async def _close_with_the_loop(self) -> AsyncGenerator[None, None]:
+        """`asyncio.run` ends each open generator before it closes its loop."""
+        try:
+            yield
+        finally:
+            await self._http.aclose()
+
+    async def _turn(self, seconds: float) -> Callable[[], None] | None:
+        try:
+            await (asyncio.wait_for(self._turns.acquire(), seconds) if self._turns.locked() else self._turns.acquire())
+        except asyncio.TimeoutError:
+            return None
+        return self._turns.release
+
+    async def append(self, append: Pending) -> Appended:
+        loop = asyncio.get_running_loop()
+        settled: asyncio.Future[None] = loop.create_future()
+        timer: asyncio.TimerHandle
+
+        def expire() -> None:
+            nonlocal timer
+            if (left := self._queue.seconds_left(append)) > 0:
+                timer = loop.call_later(left, expire)
+            else:
+                self._queue.give_up(append)
+
+        timer = loop.call_later(self._queue.seconds_left(append), expire)
+        append.notify = lambda: None if settled.done() else settled.set_result(None)
+        self._queue.add(append)
+        if self._sender is None or self._sender.done():
+            self._sender = loop.create_task(self._send_all())
+        try:
+            await settled
+        except asyncio.CancelledError as cancellation:
+            error = self._queue.give_up(append, "The call was cancelled")
+            error = error or append.unknown("The call was cancelled as its answer came")
+            if isinstance(error, OutcomeUnknownError):
+                LOGGER.warning("A cancelled append may be stored; its key is %s", append.key)
+            raise cancellation from error
+        finally:
+            timer.cancel()
+        return append.result()
+
+    async def _send_all(self) -> None:
+        try:
+            while self._queue.size > 0:
+                await self.run(self._queue.attempt(float("inf")))
+                self._has_room.set()
+        finally:
+            self._queue.give_up_all("The event loop ends")
+            self._has_room.set()
+
+    async def ready(self) -> None:
+        while self._queue.is_full():
+            self._has_room.clear()
+            await self._has_room.wait()
+
+    async def close(self) -> None:
+        """The client is closed already, so the queue gets no further append."""
+        if self._sender is not None:
+            if self._queue.size == 0:
+                self._sender.cancel()
+            await asyncio.wait([self._sender])
+        if self._lifetime is not None:
+            await self._lifetime.aclose()
+
+    async def _send(self, request: httpx.Request) -> httpx.Response:
+        response = await self._http.handle_async_request(request)
+        try:
+            await response.aread()
+        finally:
+            await response.aclose()
+        return response
+
+    async def _call(self, call: Call) -> Any:
+        result = call.function(call.argument)
+        if not inspect.isawaitable(result):
+            return result
+        running = asyncio.ensure_future(result)
+        try:
+            while call.meanwhile is not None and not (await asyncio.wait([running], timeout=call.seconds))[0]:
+                await self.run(call.meanwhile())
+            await asyncio.wait([running])
+            if running.cancelled():  # not this task, so it counts as a failure of the function
+                raise RuntimeError("The function has ended with a CancelledError")
+            return running.result()
+        finally:
+            if running.cancel():
+                await asyncio.wait([running])  # the name is released only when the handler has ended

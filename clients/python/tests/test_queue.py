@@ -1,0 +1,177 @@
+"""Appends that share requests, seen at a proxy in front of the node."""
+
+import asyncio
+import http.server
+import json
+import signal
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+
+import httpx
+import pytest
+
+from replicated_log import AsyncLog, Log, OutcomeUnknownError, RefusedError, UnavailableError
+
+
+@pytest.fixture
+def proxy(log, log_node):
+    """Notes connections and appends. Holds each append while `is_open` is clear, and refuses the token "expired"."""
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        protocol_version = "HTTP/1.1"
+        disable_nagle_algorithm = True
+
+        def do_GET(self):
+            server.ports.add(self.client_address[1])
+            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            if body:
+                server.requests.append([json.loads(line) for line in body.splitlines()])
+                server.has_request.set()
+                server.is_open.wait()
+            kind = {"Content-Type": self.headers.get("Content-Type", "text/plain")}
+            is_expired = self.headers.get("Authorization") == "Bearer expired"
+            answer = httpx.Response(401) if is_expired else node.request(self.command, self.path, content=body, headers=kind)
+            self.send_response(answer.status_code)
+            self.send_header("Content-Length", str(len(answer.content)))
+            self.end_headers()
+            self.wfile.write(answer.content)
+
+        do_POST = do_GET
+
+        def log_message(self, *_):
+            pass
+
+    with (
+        httpx.Client(base_url=log_node.url, trust_env=False, timeout=30) as node,
+        http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler) as server,
+    ):
+        server.url, server.ports, server.requests = f"http://127.0.0.1:{server.server_port}", set(), []
+        server.is_open, server.has_request = threading.Event(), threading.Event()
+        server.is_open.set()
+        threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.01}).start()
+        yield server
+        server.is_open.set()
+        server.shutdown()
+
+
+def data(log):
+    return [entry.data for entry in log.read("a")]
+
+
+def test_many_calls_need_few_connections_and_a_bad_one_fails_alone(log, proxy):
+    async def main():
+        async with AsyncLog(proxy.url) as client:
+            appends = [client.append("a", i, w=1 if i != 7 else [], expect={"b": "x"} if i == 9 else None) for i in range(3_000)]
+            outcomes = await asyncio.gather(*appends, return_exceptions=True)
+            await asyncio.gather(*(anext(client.read_newest("a", 1)) for _ in range(50)))
+            return outcomes
+
+    outcomes = asyncio.run(main())
+
+    assert [i for i, outcome in enumerate(outcomes) if isinstance(outcome, RefusedError)] == [7, 9]
+    assert data(log) == [i for i in range(3_000) if i not in (7, 9)]
+    assert len(proxy.ports) <= 8 and len(proxy.requests) < 100
+
+
+def test_threads_share_a_request(log, proxy):
+    proxy.is_open.clear()
+    with Log(proxy.url) as client, ThreadPoolExecutor(20) as threads:
+        results = [threads.submit(client.append, "a", 0)]
+        proxy.has_request.wait(10)
+        for number in range(1, 20):
+            results.append(threads.submit(client.append, "a", number))
+            while client._here()._queue.size <= number:
+                time.sleep(0.001)
+        proxy.is_open.set()
+
+        assert [result.result().offset for result in results] == list(range(20))
+    assert [len(request) for request in proxy.requests] == [1, 19]
+
+
+def test_a_cancelled_append_learns_what_became_of_it(log, proxy):
+    async def append(client, value):
+        try:
+            await client.append("a", value)
+        except asyncio.CancelledError as cancellation:
+            return cancellation.__cause__
+
+    async def main():
+        async with AsyncLog(proxy.url) as client:
+            sent = asyncio.create_task(append(client, "sent"))
+            await asyncio.to_thread(proxy.has_request.wait, 10)
+            waiting = asyncio.create_task(append(client, "waiting"))
+            await asyncio.sleep(0)
+            sent.cancel(), waiting.cancel()
+            unknown, unsent = await sent, await waiting
+            proxy.is_open.set()
+            await client.append("a", "sent", key=unknown.key, since=unknown.since)
+            return unknown, unsent
+
+    proxy.is_open.clear()
+    unknown, unsent = asyncio.run(main())
+
+    assert (type(unknown), type(unsent)) == (OutcomeUnknownError, UnavailableError)
+    assert data(log) == ["sent"]
+    assert proxy.requests[-1][0]["since"] == 0
+
+
+def test_a_full_queue_makes_the_caller_wait_and_a_close_finishes_it(log, proxy):
+    async def main():
+        async with AsyncLog(proxy.url) as client:
+            tasks = [asyncio.create_task(client.append("a", i)) for i in range(10_000)]
+            ready = asyncio.create_task(client.ready())
+            await asyncio.to_thread(proxy.has_request.wait, 10)
+            was_full = not ready.done()
+            proxy.is_open.set()
+            await ready
+        return was_full, [task.result().offset for task in tasks]
+
+    proxy.is_open.clear()
+
+    assert asyncio.run(main()) == (True, list(range(10_000)))
+
+
+def test_a_close_finishes_new_tasks_also_through_failures(log, log_node):
+    tokens = iter(["not yet"] * 3)
+
+    async def main():
+        async with AsyncLog(log_node.url, token=lambda: next(tokens, "")) as client:
+            tasks = [asyncio.create_task(client.append("a", i)) for i in range(10)]
+        return [task.result().offset for task in tasks]
+
+    assert asyncio.run(main()) == data(log) == list(range(10))
+
+
+def test_a_signal_handler_can_append_and_close(log, proxy):
+    client = Log(proxy.url)
+
+    def handler(*_):
+        proxy.is_open.set()
+        client.append("b", "from the handler")
+        client.close()
+
+    main = threading.get_ident()
+    former = signal.signal(signal.SIGUSR1, handler)
+    proxy.is_open.clear()
+    threading.Thread(target=lambda: proxy.has_request.wait(10) and signal.pthread_kill(main, signal.SIGUSR1)).start()
+    try:
+        client.append("a", "interrupted")
+    finally:
+        signal.signal(signal.SIGUSR1, former)
+
+    assert sorted(entry.data for entry in log.read()) == ["from the handler", "interrupted"]
+    with pytest.raises(UnavailableError, match="closed"):
+        client.append("a", "too late")
+
+
+def test_a_follower_waits_for_a_renewed_token(log, proxy):
+    log.append("a", 1)
+    tokens = iter(["good", "expired", "expired"])
+
+    with Log(proxy.url, token=lambda: next(tokens, "renewed")) as client:
+        follower = client.follow("a")
+        first = next(follower)
+        log.append("a", 2)
+
+        assert [first.data, next(follower).data] == [1, 2]
