@@ -23,7 +23,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The log has no primary: appends are refused"
-          description: "A majority of the nodes must run and reach each other; GET /api/v1/cluster of each names what is missing: docs/operations.md#alarms"
+          description: "A majority of the nodes must run and reach each other; GET /api/v1/cluster of each names what is missing: docs/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogReadOnly
         expr: >-
@@ -33,7 +33,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The primary refuses appends"
-          description: "The quorum is lost, or its disk hangs; GET /api/v1/cluster says which: docs/operations.md#alarms"
+          description: "The quorum is lost, or its disk hangs; GET /api/v1/cluster says which: docs/troubleshooting.md#messages-of-nodes"
 
       # Two epochs are harmless: the primary of the older one has no quorum, and has not heard of the other yet. Two scrapes,
       # as a node that gives a promise and steps down may be seen in between.
@@ -51,7 +51,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The primary changed {{ $value | humanize }} times in 15 minutes"
-          description: "Look for pauses or network delays longer than the election time-out, and for nodes that restart again and again: docs/operations.md#alarms"
+          description: "Look for pauses or network delays longer than the election time-out, and for nodes that restart again and again: docs/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogSecondaryDown
         expr: replicatedlog_secondary_healthy == 0
@@ -59,7 +59,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.secondary }} answers no heartbeats"
-          description: "Appends continue while a majority is healthy. Check that node: docs/operations.md#alarms"
+          description: "Appends continue while a majority is healthy. Check that node: docs/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogOneFailureFromReadOnly
         expr: >-
@@ -78,7 +78,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.secondary }} lacks {{ $value }} entries, and more each minute"
-          description: "Check its disk and its network: docs/operations.md#alarms"
+          description: "Check its disk and its network: docs/troubleshooting.md#messages-of-nodes"
 
       # The primary reads the positions from the log, so this also finds a consumer without any instance.
       - alert: ReplicatedLogConsumerFallsBehind
@@ -220,7 +220,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot save or read its index of streams"
-          description: "No message is lost, but requests for streams fail, or will soon. The log file has the cause: docs/operations.md#alarms"
+          description: "No message is lost, but requests for streams fail, or will soon. The log file has the cause: docs/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogCertificateExpires
         expr: replicatedlog_certificate_remaining_seconds < 14 * 24 * 3600
