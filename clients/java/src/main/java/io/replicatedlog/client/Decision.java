@@ -106,6 +106,7 @@ final class Decision {
 
     private Void repeatAfterConflict(Throwable failure) {
         boolean isConflict = NoAnswer.unwrap(failure) instanceof RefusedException refused
+                && "end-moved".equals(refused.type())
                 && refused.stream().filter(entries::containsKey).isPresent();
         if (!isConflict || isLate.getAsBoolean()) {
             return fail(failure);
