@@ -15,5 +15,6 @@ clearInterval(watch);
 began = performance.now();
 for (let i = 0; i < 1_000; i++) await log.append('burst', message);
 const isOrdered = offsets.every((offset, i) => i === 0 || offset > offsets[i - 1]);
-console.log(rate.toFixed(0), (1e6 / (performance.now() - began)).toFixed(0), count - offsets.length, connections, Number(isOrdered));
+const lone = 1e6 / (performance.now() - began);
+console.log(`${rate.toFixed(0)}/s at once, ${count - offsets.length} failed, ${connections} connections, in order: ${isOrdered}; ${lone.toFixed(0)}/s one at a time`);
 await log.close();

@@ -28,4 +28,5 @@ def one_at_a_time():
 
 
 rate, failed, connections, is_ordered = asyncio.run(burst(int(sys.argv[1])))
-print(f"{rate:.0f} {one_at_a_time():.0f} {failed} {connections} {int(is_ordered)}")
+print(f"{rate:.0f}/s at once, {failed} failed, {connections} connections, in order: {is_ordered};", end=" ")
+print(f"{one_at_a_time():.0f}/s one at a time")

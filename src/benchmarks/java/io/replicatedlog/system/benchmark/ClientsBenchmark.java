@@ -46,17 +46,13 @@ class ClientsBenchmark {
         try (LibertyCluster cluster = LibertyCluster.start("bench-bursts", 2, Map.of("JVM_ARGS", ""))) {
             for (int round = 0; round < ROUNDS; round++) {
                 programs.forEach((name, command) -> say(
-                        "%s: %s/s at once, %s/s one at a time; %s failed; %s connections; in order: %s",
-                        (Object[]) (name + "\t"
-                                        + new Program(command.toArray(String[]::new))
-                                                .with("PYTHONPATH", "clients/python/src")
-                                                .with(
-                                                        "REPLICATEDLOG_URL",
-                                                        cluster.primary().url())
-                                                .output()
-                                                .strip()
-                                                .replace(' ', '\t'))
-                                .split("\t")));
+                        "%s: %s",
+                        name,
+                        new Program(command.toArray(String[]::new))
+                                .with("PYTHONPATH", "clients/python/src")
+                                .with("REPLICATEDLOG_URL", cluster.primary().url())
+                                .output()
+                                .strip()));
             }
         }
     }
