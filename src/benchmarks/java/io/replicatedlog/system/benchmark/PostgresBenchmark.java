@@ -50,7 +50,6 @@ class PostgresBenchmark {
                         "CREATE TABLE plain (id bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, stream text, message text)");
                 pgbench(postgres, shop, "plain", 10);
                 pgbench(postgres, shop, "outbox", 30);
-                pgbenchWithHalfOfTheCores(postgres, shop);
                 commands.start(optimizing(commands.mirror(reports.url(), "")));
                 latency(shop, reports);
             }
@@ -98,23 +97,6 @@ class PostgresBenchmark {
                 .isEmpty());
         System.out.printf(
                 "the outbox sends a backlog at %.0f rows/s%n", BACKLOG * 1e9 / (System.nanoTime() - startNanos));
-    }
-
-    /**
-     * Linux shares the processors between sessions first. Each connection of PostgreSQL is a session, and the nodes and the command are one
-     * together. So they get a seventeenth, unless root raises their share.
-     */
-    private void pgbenchWithHalfOfTheCores(Postgres postgres, Db shop) throws IOException, InterruptedException {
-        Path share = Path.of("/proc/self/autogroup");
-        if (Files.exists(share) && "root".equals(System.getProperty("user.name"))) {
-            Files.writeString(share, "-12");
-            try {
-                System.out.print("with half of the cores for the log: ");
-                pgbench(postgres, shop, "outbox", 30);
-            } finally {
-                Files.writeString(share, "0");
-            }
-        }
     }
 
     private void pgbench(Postgres postgres, Db shop, String table, int seconds)
