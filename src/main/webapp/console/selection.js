@@ -68,10 +68,12 @@ export class Selection {
   /**
    * The parameters of this address with a further condition, which replaces one of the same path.
    * @param {string} condition
+   * @returns {Parameters}
    */
   and(condition) {
     const start = condition.slice(0, condition.indexOf('=') + 1) || condition;
-    return { ...this, where: [...this.where.filter((other) => !other.startsWith(start)), condition] };
+    const { stream, since, until, by, text, positions, offset } = this;
+    return { stream, since, until, by, text, positions, offset, where: [...this.where.filter((other) => !other.startsWith(start)), condition] };
   }
 
   /** @param {Parameters} parameters of the read */
