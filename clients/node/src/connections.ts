@@ -9,7 +9,7 @@ import { clearTimeout, setTimeout } from './time.js';
 /** A node closes an idle connection after 75 s. */
 const IDLE_MS = 60_000;
 
-const TIME_OUT = 'no answer in time (check the network, and the load of that machine)';
+export const TIME_OUT = 'no answer in time (check the network, and the load of that machine)';
 
 export interface Failure {
   why: string;

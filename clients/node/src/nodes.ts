@@ -2,7 +2,7 @@
 
 import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { Connections, type Failure, type Response } from './connections.js';
+import { Connections, type Failure, type Response, TIME_OUT } from './connections.js';
 import { ConflictError, HopelessError, LogReplacedError, OutcomeUnknownError, RefusedError, TrimmedError, UnavailableError } from './errors.js';
 import type { LogOptions } from './options.js';
 import { now, pause } from './time.js';
@@ -225,7 +225,8 @@ export class Tries {
 
   get why(): string {
     const causes = [...this.#failures].map(([url, { why }]) => `${url}: ${why}`).join('; ');
-    return this.nodes.isClosed ? `The client is closed${causes && '; '}${causes}` : causes || 'the time was over before an answer';
+    if (this.nodes.isClosed) return `The client is closed${causes && '; '}${causes}`;
+    return causes || `${this.nodes.urls[this.#node]}: ${TIME_OUT}`; // the first try is still under way
   }
 }
 

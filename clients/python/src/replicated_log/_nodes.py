@@ -26,6 +26,8 @@ TELL_SECONDS = 1
 SLOWEST_BYTES_PER_SECOND = 100_000
 LONGEST_PAUSE_SECONDS = 1
 
+TIME_OUT = "no answer in time (check the network, and the load of that machine)"
+
 # The fixtures for tests name their log here. It replaces the URLs of each client that was made from the environment.
 FIXTURE_URL = "REPLICATEDLOG_FIXTURE_URL"
 
@@ -232,7 +234,8 @@ class Tries:
         causes = "; ".join(f"{url}: {failure.why}" for url, failure in self._failures.items())
         if self._nodes.is_closed:
             return f"The client is closed; {causes}".removesuffix("; ")
-        return causes or "the time was over before an answer"
+        urls = self._nodes.urls
+        return causes or f"{urls[self._nodes.current % len(urls)]}: {TIME_OUT}"  # the first try is still under way
 
 
 def _urls(given: str | Sequence[str]) -> list[str]:
@@ -296,7 +299,7 @@ def _no_answer(error: BaseException) -> Failure:
         cause = cause.__cause__ or cause.__context__ or next(iter(getattr(cause, "exceptions", ())), None)
     if isinstance(error, httpx.TimeoutException):
         is_sent = not isinstance(error, (httpx.ConnectTimeout, httpx.PoolTimeout))
-        return Failure("no answer in time (check the network, and the load of that machine)", is_sent)
+        return Failure(TIME_OUT, is_sent)
     if isinstance(error, httpx.ConnectError):
         return Failure(f"cannot connect: {error}")
     return Failure("the connection ended without an answer (a port with TLS needs https://)", True)
