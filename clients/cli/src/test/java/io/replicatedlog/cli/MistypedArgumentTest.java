@@ -103,7 +103,7 @@ class MistypedArgumentTest {
             new Row("copy", "@backup @data", "is a folder"),
             new Row("copy", "@backup @diary", "is not a directory"),
             new Row("copy", "@data @new", "has no part"),
-            new Row("copy", "@backup @new --until 2020-01-01", "--until must be an offset, or a time"),
+            new Row("copy", "@backup @new --until 2020-13-01", "--until must be an offset, or a time"),
             new Row("copy", "@backup @new --erasures-of @diary", "diary is"),
             new Row("prune", "@data --keep 7y", "has no part"),
             new Row("prune", "@backup --keep 0s", "is not the directory of an archive"),
