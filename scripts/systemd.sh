@@ -67,7 +67,7 @@ step_boot() {
   done
   for machine in "${machines[@]}"; do
     await on "$machine" 'systemctl is-active multi-user.target'
-    on "$machine" "$(block command-line 'sudo install -m 644 target' | grep -v completion)"
+    on "$machine" "$(block command-line 'sudo install -m 644 replicated-log-' | sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#')"
   done
 }
 

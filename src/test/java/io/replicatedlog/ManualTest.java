@@ -87,7 +87,8 @@ class ManualTest {
         assertThat(text("clients/node/package.json")).contains("\"version\": \"" + version + "\"");
         assertThat(text("clients/python/pyproject.toml"))
                 .contains("version = \"" + version.replace("-SNAPSHOT", ".dev0") + "\"");
-        assertThat(text("docs/command-line.md")).contains("replicated-log-" + version + ".jar");
+        assertThat(List.of(text("README.md"), text("docs/command-line.md"), text("docs/upgrade.md")))
+                .allMatch(page -> page.contains("replicated-log-" + version + ".jar"));
         assertThat(text("docs/upgrade.md")).contains("replicated-log " + version);
     }
 

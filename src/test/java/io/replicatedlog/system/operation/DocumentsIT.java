@@ -71,7 +71,7 @@ class DocumentsIT {
         "operations, 1",
         "personal-data, 3",
         "positions, 1",
-        "postgres, 4",
+        "postgres, 5",
         "upgrade, 1"
     })
     void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {

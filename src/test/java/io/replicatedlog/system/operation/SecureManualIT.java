@@ -50,7 +50,7 @@ class SecureManualIT {
     @Test
     void shouldKeepServicesApart() throws Exception {
         List<Recipe> manual = Recipe.of(Path.of("docs/security.md"));
-        assertThat(manual).hasSize(8);
+        assertThat(manual).hasSize(5);
         String exports = manual.get(0)
                 .script()
                 .lines()
@@ -62,8 +62,10 @@ class SecureManualIT {
         }
 
         List<Recipe> access = Recipe.of(Path.of("docs/access.md"));
-        assertThat(access).hasSize(1);
-        cook(onOwnPorts(exports) + access.get(0).script(), access.get(0).output());
+        assertThat(access).hasSize(2);
+        for (Recipe recipe : access) {
+            cook(onOwnPorts(exports + recipe.script()), recipe.output());
+        }
         goToProduction(onOwnPorts(exports));
         runSecondLog(onOwnPorts(exports));
 

@@ -1,11 +1,13 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.LibertyNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -21,24 +23,36 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialIT {
 
     private static final int PORT = 18_920;
-    private static final int STEPS = 11;
+    private static final int STEPS = 12;
     private static final Pattern SESSION = Pattern.compile("```console\n(.*?)```", Pattern.DOTALL);
 
     /** The working directory, in place of the checkout. */
     @TempDir
     private Path checkout;
 
+    private Path bin;
+
     @BeforeEach
     void checkOut() throws IOException {
         Files.createSymbolicLink(checkout.resolve("cluster"), Path.of("cluster").toAbsolutePath());
         // Hides curl's messages about retries: they appear only if the cluster has no primary at that moment.
         Files.writeString(checkout.resolve(".curlrc"), "silent\n");
+        bin = Recipe.installProgram(checkout);
     }
 
     @AfterEach
     void down() throws Exception {
         Recipe.output(bash().command("./cluster", "down"));
         Files.delete(checkout.resolve("cluster"));
+        try (var pids = Files.newDirectoryStream(checkout, "*.pid")) {
+            for (Path pid : pids) {
+                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).ifPresent(node -> {
+                    node.destroy();
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(() -> node.info().command().isEmpty());
+                });
+            }
+        }
     }
 
     @Test
@@ -67,9 +81,9 @@ class TutorialIT {
     }
 
     private static String here(String text) {
-        return Pattern.compile("localhost:808(\\d)")
+        return Pattern.compile("\\b808(\\d)\\b")
                 .matcher(text)
-                .replaceAll(port -> "localhost:" + (PORT + Integer.parseInt(port.group(1))));
+                .replaceAll(port -> Integer.toString(PORT + Integer.parseInt(port.group(1))));
     }
 
     private ProcessBuilder bash() {
@@ -77,6 +91,7 @@ class TutorialIT {
         bash.environment().put("BASE_PORT", Integer.toString(PORT));
         bash.environment()
                 .put("CLUSTER_DIRECTORY", checkout.resolve("target/cluster").toString());
+        bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
         bash.environment().put("CURL_HOME", checkout.toString());
         bash.environment().put("JVM_ARGS", LibertyNode.startsFast());
         bash.environment().put("REPLICATEDLOG_WARM_UP", "off");
