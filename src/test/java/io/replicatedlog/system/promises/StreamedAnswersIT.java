@@ -54,6 +54,7 @@ class StreamedAnswersIT {
     private static final String JSON = "application/json";
     private static final String LINES = "application/x-ndjson";
     private static final String EVENTS = "text/event-stream";
+    private static final String CSV = "text/csv";
 
     record Answer(String path, String type) {}
 
@@ -71,6 +72,8 @@ class StreamedAnswersIT {
             STREAM_PAGE,
             new Answer("/api/v1/messages", JSON),
             new Answer("/api/v1/entries", JSON),
+            new Answer("/api/v1/entries", CSV),
+            new Answer("/api/v1/streams/{name}", CSV),
             new Answer("/api/v1/streams/{name}", LINES),
             new Answer("/api/v1/streams/{name}", EVENTS));
 
@@ -284,7 +287,8 @@ class StreamedAnswersIT {
                 stores.directory().resolve("authority.pem").toString(),
                 "-HAccept:" + one.answer().type(),
                 (one.protocol().isTls() ? "https://127.0.0.1:" + TLS_PORT : node.url())
-                        + one.answer().path().replace("{name}", "s"))));
+                        + one.answer().path().replace("{name}", "s")
+                        + (one.answer().type().equals(CSV) ? "?as=csv" : ""))));
     }
 
     private Download started(Download download) {
