@@ -43,7 +43,7 @@ class CiRunTest {
     @BeforeEach
     void makeACheckout() throws IOException {
         for (String name :
-                ".ci/install .ci/lint .ci/clients .ci/containers scripts/release lab bin/mvn bin/promtool bin/git"
+                ".ci/install .ci/lint .ci/clients .ci/containers scripts/release lab bin/mvn bin/npm bin/promtool bin/git"
                         .split(" ")) {
             program(name, STUB);
         }

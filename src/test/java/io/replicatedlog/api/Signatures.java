@@ -59,7 +59,7 @@ public final class Signatures {
     private static Stream<String> parameters(Annotation annotation) {
         if (annotation instanceof Reads reads) {
             return Stream.concat(
-                    Stream.of(reads.query()).map(name -> "query " + name),
+                    Stream.of(reads.query(), reads.lists()).flatMap(Stream::of).map(name -> "query " + name),
                     Stream.of(reads.headers()).map(name -> "header " + name));
         }
         if (annotation instanceof LogIds.Checked) {
