@@ -65,10 +65,26 @@ public final class StreamRules {
 
     /** @throws ConfigurationException if a rule is invalid */
     public static StreamRules read(Function<String, Optional<String>> settings) {
-        return new StreamRules(
+        boolean hasKeep = Keep.read(settings).isPresent();
+        StreamRules rules = new StreamRules(
                 items(settings.apply(PROTECT)).map(StreamRules::protection).toList(),
                 items(settings.apply(EXPIRE)).map(StreamRules::expiry).toList(),
-                Keep.read(settings).isPresent());
+                hasKeep);
+        if (hasKeep) { // other settings may be those of an earlier release, which must stay valid
+            rules.expire().forEach(rules::refuseMinutes);
+        }
+        return rules;
+    }
+
+    /** A person who means months would erase a protected stream at once. */
+    private void refuseMinutes(Expire rule) {
+        if (rule.age().endsWith("m")
+                && protect.stream().anyMatch(pattern -> StreamName.includes(pattern, rule.streams()))) {
+            throw new ConfigurationException(
+                    EXPIRE,
+                    rule.streams() + "=" + rule.age(),
+                    "an age in d, y, h or s for a protected stream, because m means minutes, not months");
+        }
     }
 
     private static Stream<String> items(Optional<String> list) {

@@ -97,6 +97,20 @@ class StreamRulesTest {
     }
 
     @Test
+    void shouldRefuseMinutesOnlyForAProtectedStreamBesideKeep() {
+        assertThatThrownBy(() -> kept("audit-login=6m")).hasMessageContaining("m means minutes");
+        assertThatThrownBy(() -> kept("audit-*=1m")).hasMessageContaining("audit-*=1m");
+        assertThat(kept("audit-*=60s,a*=1m,session-*=30m").expire()).hasSize(3);
+        assertThat(rules("audit-*", "audit-*=1m").expire()).hasSize(1);
+    }
+
+    private static StreamRules kept(String expire) {
+        Map<String, String> settings = Map.of(
+                "replicatedlog.keep", "forever", "replicatedlog.protect", "audit-*", "replicatedlog.expire", expire);
+        return StreamRules.read(name -> Optional.ofNullable(settings.get(name)));
+    }
+
+    @Test
     void shouldNotDependOnHowTheRulesAreWritten() {
         assertThat(rules("b, a*,b", "x=1d , y*=2h").expiryText())
                 .isEqualTo(rules("", "y* = 120m,x=24h,").expiryText());

@@ -89,6 +89,9 @@ final class SaveBackup implements Callable<Integer> {
     }
 
     private ArchiveAge age(String text) {
+        if (text.matches("[0-9]+m")) {
+            throw connection.misuse("m means minutes, and prune would then delete younger entries; give days or years");
+        }
         return ArchiveAge.parse(text)
                 .orElseThrow(() -> connection.misuse("--keep must be forever, or a number and a unit, like 90d or 7y"));
     }

@@ -111,6 +111,7 @@ class MistypedArgumentTest {
             new Row("prune", "@archive --keep 7m", "for 7 years, and --keep 7m means 7 minutes"),
             new Row("prune", "@archive --keep 6y --dry-run", "nothing was deleted"),
             new Row("backup", "@archive --keep 7", "must be forever, or a number and a unit"),
+            new Row("backup", "@archive --keep 6m", "m means minutes"),
             new Row("backup", "@new/ --keep never", "must be forever, or a number and a unit"),
             new Row("backup", "@backup --keep 7y", "--keep needs an archive"),
             new Row("backup", "@data --keep 7y", "is a folder"),
