@@ -25,7 +25,7 @@ final class RetryConsumer extends ConsumerCommand {
         long count = number(answer, "entries");
         if (count > 0) {
             shell.print(name + " receives " + Words.count(count, "failed entry", "failed entries")
-                    + " again, as soon as an instance runs");
+                    + " again, now or when an instance starts");
         } else {
             shell.print(name + " has no failed entries"
                     + (answer.getBoolean("mayHaveLost") ? " left in the log, but may have lost trimmed entries" : ""));

@@ -5,9 +5,7 @@ import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.consumer.Consumers;
 import jakarta.json.JsonObject;
-import jakarta.json.JsonValue;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,10 +28,7 @@ final class ShowConsumer extends ConsumerCommand {
     @Override
     void run(LogClient log) {
         requireOffset(from);
-        JsonObject consumer = log.consumerRoutes()
-                .get(Consumers.path(name, "?from=" + from))
-                .toCompletableFuture()
-                .join();
+        JsonObject consumer = get(log, "?from=" + from);
         try (Lines out = shell.lines()) {
             if (isJson) {
                 out.write(consumer.toString());
@@ -76,12 +71,6 @@ final class ShowConsumer extends ConsumerCommand {
         }
         return ConsumerWords.count(unread, "entry", "entries") + "; the oldest is " + oldest.get(OFFSET) + " of "
                 + oldest.getString("stream") + ", " + ConsumerWords.age(oldest) + " old";
-    }
-
-    private static List<JsonObject> entries(JsonObject consumer, String member) {
-        return consumer.getOrDefault(member, JsonValue.EMPTY_JSON_ARRAY)
-                .asJsonArray()
-                .getValuesAs(JsonObject.class);
     }
 
     private static void list(List<JsonObject> entries, String heading, Lines out) {

@@ -171,7 +171,7 @@ class EndOfCommandTest {
                     true,
                     "consumers retry c 9",
                     "c continues without",
-                    "may take effect",
+                    "nothing was changed",
                     EndOfCommandTest::storePosition),
             new Row(
                     "consumers rewind",
