@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutboxIT extends BesideDatabase {
 
     private String relay(String options) {
-        return commands.outbox(db.url(), "--create --once " + options).output();
+        return commands.outbox(db.url(), "--create --once --timeout 60 " + options).output();
     }
 
     private void awaitOrders(String... expected) {
@@ -119,7 +119,9 @@ class OutboxIT extends BesideDatabase {
         relay("");
         db.sql(insert("order-1 a", "salary-1 b", "order-1 c", "salary-1 d", "order-2 e"));
 
-        assertThat(relay("")).contains("The log refuses row 2, which holds back the stream salary-1", "log-writer");
+        assertThat(commands.outbox(db.url(), "--once").output(1))
+                .contains("The log refuses row 2, which holds back the stream salary-1", "log-writer")
+                .contains("The log has refused 1 row of the table outbox");
         assertThat(orders(log)).containsExactly("order-1 a", "order-1 c", "order-2 e");
         assertThat(db.one("SELECT unsent, refused FROM outbox_status")).isEqualTo("2|1");
 

@@ -52,6 +52,7 @@ public final class Run {
                 if (!work.step()) {
                     noteSuccess();
                     if (isOnce) {
+                        work.finish();
                         return;
                     }
                     Thread.sleep(work.idleMs());

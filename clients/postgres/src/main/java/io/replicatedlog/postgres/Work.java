@@ -14,6 +14,13 @@ public interface Work {
     /** @return false if nothing was left to do */
     boolean step() throws SQLException;
 
+    /**
+     * Ends a single run.
+     *
+     * @throws OperatorNeededException if work is left that further steps cannot do
+     */
+    default void finish() throws SQLException {}
+
     /** The pause after a step that had nothing to do. */
     long idleMs();
 

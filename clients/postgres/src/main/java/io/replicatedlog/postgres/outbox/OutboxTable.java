@@ -214,6 +214,11 @@ final class OutboxTable {
                 .contains(true);
     }
 
+    long countRefused() throws SQLException {
+        return database.one(
+                schema.sql("SELECT count(*) FROM ${table} WHERE refusal IS NOT NULL"), row -> row.getLong(1));
+    }
+
     /** Gives every refused row another attempt. */
     void forgetRefusals() throws SQLException {
         update("UPDATE ${table} SET refusal = NULL, refused_at = NULL WHERE refusal IS NOT NULL");

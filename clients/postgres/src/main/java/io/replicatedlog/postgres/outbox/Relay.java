@@ -132,6 +132,15 @@ public final class Relay implements Work {
     }
 
     @Override
+    public void finish() throws SQLException {
+        long refused = table.countRefused();
+        if (refused > 0) {
+            throw new OperatorNeededException("The log has refused " + refused + (refused == 1 ? " row" : " rows")
+                    + " of the table " + schema.table() + "; the column refusal has the cause");
+        }
+    }
+
+    @Override
     public long idleMs() {
         return POLL_MS;
     }
