@@ -56,7 +56,7 @@ class MetricsIT {
                         all -> all.names().stream()
                                         .filter(name -> name.startsWith("replicatedlog_consumer_"))
                                         .count()
-                                == 6);
+                                == 7);
     }
 
     @Test

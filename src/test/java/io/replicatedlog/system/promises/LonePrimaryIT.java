@@ -459,7 +459,7 @@ class LonePrimaryIT {
                 .contains("from", "limit", "level", "waitMs", "Last-Event-ID", "lastEventId");
         assertThat(answer.getJsonObject("content")).containsOnlyKeys("application/json");
         assertThat(answer.getJsonObject("x-streamed-content"))
-                .containsOnlyKeys("application/x-ndjson", "text/event-stream");
+                .containsOnlyKeys("application/x-ndjson", "text/event-stream", "text/csv");
         assertThat(answer.getJsonObject("headers")).containsKey("ETag");
         assertThat(served.toString()).as("the levels").contains("#/components/schemas/level");
     }
