@@ -71,7 +71,7 @@ class DocumentsIT {
         "operations, 1",
         "personal-data, 3",
         "positions, 1",
-        "postgres, 5",
+        "postgres, 6",
         "upgrade, 1"
     })
     void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {
