@@ -24,7 +24,8 @@ class MirrorIT extends BesideDatabase {
             "SELECT stream || ' ' || coalesce(message, data::text) FROM orders ORDER BY log_offset";
 
     private String mirror(String options) {
-        return commands.mirror(db.url(), "--create --once --timeout 60 " + options).output();
+        return commands.mirror(db.url(), "--create --once --timeout 60 " + options)
+                .output();
     }
 
     private long append(String stream, String message) {

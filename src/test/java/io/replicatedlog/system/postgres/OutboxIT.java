@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutboxIT extends BesideDatabase {
 
     private String relay(String options) {
-        return commands.outbox(db.url(), "--create --once --timeout 60 " + options).output();
+        return commands.outbox(db.url(), "--create --once --timeout 60 " + options)
+                .output();
     }
 
     private void awaitOrders(String... expected) {
