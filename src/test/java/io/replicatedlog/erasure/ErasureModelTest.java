@@ -115,7 +115,7 @@ class ErasureModelTest {
             this.folder = folder;
             settings.putAll(Map.of(
                     "replicatedlog.protect", "audit-*",
-                    "replicatedlog.expire", "a*=10m,audit-debug=12m,mail-*=10m,mail-legal-*=10y",
+                    "replicatedlog.expire", "a*=10m,audit-debug=720s,mail-*=10m,mail-legal-*=10y",
                     "replicatedlog.erase-period-ms", "100",
                     "replicatedlog.segment-bytes", "4096",
                     "replicatedlog.idempotency-ms", "" + Integer.MAX_VALUE));
