@@ -92,13 +92,13 @@ class MetricsIT {
         assertThat(metrics.value("replicatedlog_log_bytes")).isGreaterThan(100);
     }
 
-    /** Labels are statuses, write concerns, outcomes of elections, bounds of buckets, members, and a limited number of consumers. */
+    /** Labels are statuses, write concerns, outcomes of elections, bounds of buckets, members, guards, and a limited number of consumers. */
     @Test
     void shouldHaveOnlyLabelsWithFewValues() {
         assertThat(metrics.series())
                 .allMatch(
                         series -> series.matches(
-                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner)=\"[^\"]*\",?)*}"));
+                                "[^{]+\\{(?:(?:mp_scope|mp_app|status|problem|reason|w|secondary|outcome|le|consumer|owner|setting)=\"[^\"]*\",?)*}"));
     }
 
     @ParameterizedTest
