@@ -78,7 +78,7 @@ public final class StreamRules {
 
     /** A person who means months would erase a protected stream at once. */
     private void refuseMinutes(Expire rule) {
-        if (rule.age().endsWith("m")
+        if (Ages.isInMinutes(rule.age())
                 && protect.stream().anyMatch(pattern -> StreamName.includes(pattern, rule.streams()))) {
             throw new ConfigurationException(
                     EXPIRE,

@@ -31,6 +31,11 @@ public final class Ages {
                 });
     }
 
+    /** A person can mean months by such an age. So it is refused where a short age deletes at once. */
+    public static boolean isInMinutes(String text) {
+        return text.endsWith("m") && parse(text).isPresent();
+    }
+
     /** Like {@code 7 minutes}, for a valid age such as {@code 7m}. */
     public static String inWords(String text) {
         long number = Long.parseLong(text.substring(0, text.length() - 1));

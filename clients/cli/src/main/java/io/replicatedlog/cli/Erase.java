@@ -16,6 +16,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogException;
 import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.log.Ages;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import jakarta.json.JsonNumber;
@@ -160,7 +161,7 @@ final class Erase implements Callable<Integer> {
 
         @Override
         public OffsetDateTime convert(String text) {
-            if (text.strip().matches("[0-9]+m")) {
+            if (Ages.isInMinutes(text.strip())) {
                 throw new TypeConversionException(
                         "m means minutes, and an erasure cannot be undone; give days, hours or seconds");
             }

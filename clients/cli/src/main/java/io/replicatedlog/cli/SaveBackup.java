@@ -11,6 +11,7 @@ import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.ReadLevel;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.log.Ages;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -89,7 +90,7 @@ final class SaveBackup implements Callable<Integer> {
     }
 
     private ArchiveAge age(String text) {
-        if (text.matches("[0-9]+m")) {
+        if (Ages.isInMinutes(text)) {
             throw connection.misuse("m means minutes, and prune would then delete younger entries; give days or years");
         }
         return ArchiveAge.parse(text)
