@@ -31,7 +31,7 @@ final class RunDevelopmentNode implements Callable<Integer> {
             names = "--host",
             paramLabel = "ADDRESS",
             description =
-                    "Where the node listens. Whoever reaches it can empty it. Default: REPLICATEDLOG_DEV_HOST, or 127.0.0.1.")
+                    "Where the node listens. Whoever reaches the node can delete its entries. Default: REPLICATEDLOG_DEV_HOST, or 127.0.0.1.")
     String host;
 
     @Option(names = "--until-eof", description = "End when the standard input ends, as it does with the caller.")
