@@ -2,11 +2,13 @@ package io.replicatedlog.system.operation;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,6 +49,17 @@ record Recipe(String script, String output) {
                         Path.of("target/replicated-log.jar").toAbsolutePath()));
         assertThat(launcher.toFile().setExecutable(true)).isTrue();
         return bin;
+    }
+
+    /** Kills the processes whose ids a recipe has written into a file, and their children. */
+    static void kill(Path pids) throws IOException {
+        List<ProcessHandle> all = Files.readAllLines(pids).stream()
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
+                .flatMap(node -> Stream.concat(Stream.of(node), node.descendants()))
+                .toList();
+        all.forEach(ProcessHandle::destroyForcibly);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> all.stream().allMatch(one -> one.info().command().isEmpty()));
     }
 
     /**

@@ -1,18 +1,15 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,14 +33,7 @@ class SecureManualIT {
     void kill() throws IOException {
         Path pids = folder.resolve("pids");
         if (Files.exists(pids)) {
-            List<ProcessHandle> all = Files.readAllLines(pids).stream()
-                    .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid)).stream())
-                    .flatMap(node -> Stream.concat(Stream.of(node), node.descendants()))
-                    .toList();
-            all.forEach(ProcessHandle::destroyForcibly);
-            await().atMost(Duration.ofMinutes(1))
-                    .until(() ->
-                            all.stream().allMatch(one -> one.info().command().isEmpty()));
+            Recipe.kill(pids);
         }
     }
 

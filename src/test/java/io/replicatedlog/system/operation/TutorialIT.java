@@ -1,13 +1,11 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.LibertyNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -46,11 +44,7 @@ class TutorialIT {
         Files.delete(checkout.resolve("cluster"));
         try (var pids = Files.newDirectoryStream(checkout, "*.pid")) {
             for (Path pid : pids) {
-                ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).ifPresent(node -> {
-                    node.destroy();
-                    await().atMost(Duration.ofMinutes(1))
-                            .until(() -> node.info().command().isEmpty());
-                });
+                Recipe.kill(pid);
             }
         }
     }

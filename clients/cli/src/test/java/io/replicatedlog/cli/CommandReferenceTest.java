@@ -2,16 +2,13 @@ package io.replicatedlog.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.cli.shell.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -32,8 +29,7 @@ class CommandReferenceTest {
 
     @Test
     void shouldShowEachCommandAsItsHelpDoes() throws IOException {
-        List<CommandSpec> commands = below(Program.parser(new Shell(null, null, null, Map.of(), any -> false)))
-                .toList();
+        List<CommandSpec> commands = Sandbox.commandsAndGroups();
         String page = HEAD
                 + commands.stream()
                         .filter(command -> command.parent().parent() == null)
@@ -47,11 +43,6 @@ class CommandReferenceTest {
         assertThat(Files.readString(PAGE))
                 .as("-Dreference.rewrite renews the page")
                 .isEqualTo(page);
-    }
-
-    private static Stream<CommandSpec> below(CommandLine parent) {
-        return parent.getSubcommands().values().stream()
-                .flatMap(command -> Stream.concat(Stream.of(command.getCommandSpec()), below(command)));
     }
 
     private static String section(CommandSpec command) {
@@ -68,7 +59,7 @@ class CommandReferenceTest {
         return "\n%s %s\n\n%s%s\n%s"
                 .formatted(
                         command.parent().parent() == null ? "##" : "###",
-                        command.qualifiedName().replace("replicated-log ", ""),
+                        Sandbox.name(command),
                         markdown(command.usageMessage().description()),
                         callsNodes ? " Takes [the options to reach the nodes](command-line.md#reach-the-nodes)." : "",
                         rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + rows);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** A folder and stub nodes for commands. In a command line, {@code @} stands for the folder. */
 final class Sandbox implements AutoCloseable {
@@ -50,16 +51,25 @@ final class Sandbox implements AutoCloseable {
 
     /** The names of all commands that do something, like {@code audit seal}. */
     static List<String> commands() {
-        Shell shell = new Shell(null, null, null, Map.of(), any -> false);
-        return commands(Program.parser(shell)).toList();
+        return commandsAndGroups().stream()
+                .filter(command -> command.subcommands().isEmpty() || command.userObject() instanceof Callable)
+                .map(Sandbox::name)
+                .toList();
     }
 
-    private static Stream<String> commands(CommandLine parent) {
-        return parent.getSubcommands().values().stream().flatMap(command -> {
-            boolean isGroup = !command.getSubcommands().isEmpty() && !(command.getCommand() instanceof Callable);
-            String name = command.getCommandSpec().qualifiedName().replace("replicated-log ", "");
-            return Stream.concat(isGroup ? Stream.empty() : Stream.of(name), commands(command));
-        });
+    /** Each group comes before its commands. */
+    static List<CommandSpec> commandsAndGroups() {
+        return below(Program.parser(new Shell(null, null, null, Map.of(), any -> false)))
+                .toList();
+    }
+
+    static String name(CommandSpec command) {
+        return command.qualifiedName().replace("replicated-log ", "");
+    }
+
+    private static Stream<CommandSpec> below(CommandLine parent) {
+        return parent.getSubcommands().values().stream()
+                .flatMap(command -> Stream.concat(Stream.of(command.getCommandSpec()), below(command)));
     }
 
     static byte[] backup() {
