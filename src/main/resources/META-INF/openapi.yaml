@@ -1791,6 +1791,10 @@ components:
       properties:
         entries: { type: integer, format: int64, description: "The number of entries that the change concerns" }
         mayHaveLost: { type: boolean, description: "True if the position records a loss, such as of trimmed records" }
+        failingInstead:
+          type: integer
+          format: int64
+          description: Only if the entry that was set aside was not failing; the offset of the oldest entry that still fails
     ConsumerMove:
       type: object
       description: The position after a rewind; a deletion has only before

@@ -88,6 +88,17 @@ public final class PositionChanges {
             return position.or(() -> before).orElseThrow();
         }
 
+        /** The oldest entry that still fails, unless the given one was failing before. An operator may then have mistyped. */
+        public Optional<Long> failingInsteadOf(long entry) {
+            boolean wasFailing =
+                    before.stream().flatMap(old -> old.failing().stream()).anyMatch(one -> one.offset() == entry);
+            return wasFailing || entries == 0
+                    ? Optional.empty()
+                    : after().failing().stream()
+                            .map(ConsumerPosition.Failure::offset)
+                            .findFirst();
+        }
+
         /** Returns whether the position afterwards records a loss. */
         public boolean hasLoss() {
             return after().number(LOST_BELOW) > 0;

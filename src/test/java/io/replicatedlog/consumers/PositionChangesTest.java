@@ -93,6 +93,16 @@ class PositionChangesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"'offset:3', 3,", "'offset:3},{offset:5', 3,", "'offset:3', 5, 3", "'offset:5', 3, 5"})
+    void shouldNameTheEntryThatFailsInsteadOfTheChosenOne(String failing, long chosen, Long instead) {
+        sample.append(NAME.positions(), position("next:3,failing:[{" + failing + "}]"));
+
+        Change change = decide(changes -> changes.setAside(chosen, streams -> {}, errors, 1000));
+
+        assertThat(change.failingInsteadOf(chosen)).isEqualTo(Optional.ofNullable(instead));
+    }
+
+    @ParameterizedTest
     @CsvSource({"1000, true", "120, false"})
     void shouldWriteARecordThatAnErasureFinds(int maxBytes, boolean hasCopy) {
         sample.append(NAME.positions(), position("next:3,failing:[{offset:3,attempts:7}]"));

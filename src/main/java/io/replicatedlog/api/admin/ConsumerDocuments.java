@@ -91,6 +91,12 @@ final class ConsumerDocuments {
         return object().add("entries", change.entries()).add("mayHaveLost", change.hasLoss());
     }
 
+    static JsonObjectBuilder ofSetAside(Change change, long offset) {
+        JsonObjectBuilder json = ofEntries(change);
+        change.failingInsteadOf(offset).ifPresent(other -> json.add("failingInstead", other));
+        return json;
+    }
+
     /** The answer to a rewind or a deletion. It has the position before, so that an operator can go back. */
     static JsonObjectBuilder ofMove(Change change) {
         JsonObjectBuilder json = change.after().isDeleted() ? object() : of(change.after());

@@ -108,7 +108,7 @@ class ConsumerRequests {
                                 streams -> requireRead(permit, streams),
                                 survey().errors(),
                                 config.bounds().maxMessageBytes()))
-                .thenApply(ConsumerDocuments::ofEntries);
+                .thenApply(change -> ConsumerDocuments.ofSetAside(change, offset));
     }
 
     CompletionStage<JsonObjectBuilder> retry(ConsumerName name, ConsumerBodies.Chosen chosen, Permit permit) {

@@ -124,6 +124,18 @@ class StuckConsumerIT {
     }
 
     @Test
+    void shouldSayThatAnotherEntryStillFails() {
+        long bad = order("order-7", CHEQUE);
+        long behind = order("order-7", "paid");
+        run("post");
+        awaitShown("Main Street");
+
+        assertThat(command("set-aside", "billing", "" + behind).output())
+                .contains("Entry " + behind + " was not failing; billing still fails at entry " + bad);
+        assertThat(command("set-aside", "billing", "" + bad).output()).doesNotContain("not failing");
+    }
+
+    @Test
     void shouldKeepTheErrorThroughAFailOverAndLoseItWithAnErasure() {
         long erased = order("order-6", CHEQUE);
         long trimmed = order("order-7", "cheque of High Street");

@@ -9,7 +9,6 @@ import io.replicatedlog.client.consumer.Consumers;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
-import jakarta.json.JsonValue;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
@@ -53,13 +52,6 @@ abstract class ConsumerCommand implements Callable<Integer> {
         }
     }
 
-    JsonObject get(LogClient log, String query) {
-        return log.consumerRoutes()
-                .get(Consumers.path(name, query))
-                .toCompletableFuture()
-                .join();
-    }
-
     JsonObject change(LogClient log, String route, JsonObjectBuilder body) {
         shell.ending().reached(AdminCalls.UNKNOWN_OUTCOME);
         return post(log, route, body);
@@ -84,12 +76,6 @@ abstract class ConsumerCommand implements Callable<Integer> {
         if (offset < 0) {
             throw connection.misuse("An offset must be at least 0");
         }
-    }
-
-    static List<JsonObject> entries(JsonObject consumer, String member) {
-        return consumer.getOrDefault(member, JsonValue.EMPTY_JSON_ARRAY)
-                .asJsonArray()
-                .getValuesAs(JsonObject.class);
     }
 
     static long number(JsonObject answer, String member) {

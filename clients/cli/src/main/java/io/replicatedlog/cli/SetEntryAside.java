@@ -3,7 +3,7 @@ package io.replicatedlog.cli;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import jakarta.json.Json;
-import java.util.List;
+import jakarta.json.JsonObject;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -22,21 +22,14 @@ final class SetEntryAside extends ConsumerCommand {
     @Override
     void run(LogClient log) {
         requireOffset(offset);
-        List<Long> failing = failing(log);
-        boolean isNew =
-                number(change(log, "/set-aside", Json.createObjectBuilder().add("offset", offset)), "entries") > 0;
+        JsonObject answer = change(log, "/set-aside", Json.createObjectBuilder().add("offset", offset));
+        boolean isNew = number(answer, "entries") > 0;
         shell.print(
                 name + (isNew ? " continues without entry " + offset : " has set entry " + offset + " aside already")
                         + "; to deliver it again: consumers retry " + name + " " + offset);
-        if (isNew && !failing.isEmpty() && !failing.contains(offset)) {
-            shell.note("Entry " + offset + " was not failing; " + name + " still fails at entry " + failing.get(0));
+        if (answer.containsKey("failingInstead")) {
+            shell.note("Entry " + offset + " was not failing; " + name + " still fails at entry "
+                    + number(answer, "failingInstead"));
         }
-    }
-
-    private List<Long> failing(LogClient log) {
-        return entries(get(log, ""), "failing").stream()
-                .filter(entry -> entry.containsKey("offset"))
-                .map(entry -> number(entry, "offset"))
-                .toList();
     }
 }

@@ -5,7 +5,9 @@ import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.Consumers;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonValue;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,7 +30,10 @@ final class ShowConsumer extends ConsumerCommand {
     @Override
     void run(LogClient log) {
         requireOffset(from);
-        JsonObject consumer = get(log, "?from=" + from);
+        JsonObject consumer = log.consumerRoutes()
+                .get(Consumers.path(name, "?from=" + from))
+                .toCompletableFuture()
+                .join();
         try (Lines out = shell.lines()) {
             if (isJson) {
                 out.write(consumer.toString());
@@ -71,6 +76,12 @@ final class ShowConsumer extends ConsumerCommand {
         }
         return ConsumerWords.count(unread, "entry", "entries") + "; the oldest is " + oldest.get(OFFSET) + " of "
                 + oldest.getString("stream") + ", " + ConsumerWords.age(oldest) + " old";
+    }
+
+    private static List<JsonObject> entries(JsonObject consumer, String member) {
+        return consumer.getOrDefault(member, JsonValue.EMPTY_JSON_ARRAY)
+                .asJsonArray()
+                .getValuesAs(JsonObject.class);
     }
 
     private static void list(List<JsonObject> entries, String heading, Lines out) {

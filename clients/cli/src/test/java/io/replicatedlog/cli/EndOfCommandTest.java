@@ -171,7 +171,7 @@ class EndOfCommandTest {
                     true,
                     "consumers retry c 9",
                     "c continues without",
-                    "nothing was changed",
+                    "may take effect",
                     EndOfCommandTest::storePosition),
             new Row(
                     "consumers rewind",
