@@ -32,13 +32,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -65,7 +63,6 @@ class ErasureModelTest {
     private static final Pattern TEXT = Pattern.compile("<text-[0-9]+>");
 
     @Test
-    @Timeout(value = 5, unit = TimeUnit.MINUTES) // MutantTest would allow one
     void shouldAgreeWithThePlainLog(@TempDir Path folder) {
         Seeds.each(SEEDS, random -> {
             try (Days days = new Days(random, Files.createTempDirectory(folder, "days"))) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,9 @@ class MutantTest {
     /** The runs that have passed without a mutant, by their kind and seed. */
     private static final Map<String, Simulation.Report> PASSED = new ConcurrentHashMap<>();
 
+    /** The directed tests that have passed without a mutant, with their times. Many mutants share one. */
+    private static final Map<String, Duration> PASSED_TESTS = new ConcurrentHashMap<>();
+
     @TempDir
     private Path directory;
 
@@ -77,14 +81,14 @@ class MutantTest {
     @ParameterizedTest
     @MethodSource("mutants")
     void shouldBeCaught(Mutant mutant, @TempDir Path empty) throws Exception {
-        try (ProductCopy mutated = ProductCopy.with(mutant.plant(directory), directory);
-                ProductCopy unchanged = ProductCopy.with(List.of(), empty)) {
+        try (ProductCopy mutated = ProductCopy.with(mutant.plant(directory), directory)) {
             if (mutant.test().isPresent()) {
                 String test = mutant.test().get();
-                assertThat(mutated.test(test)).as("the failure of %s", test).isPresent();
-                assertThat(unchanged.test(test))
-                        .as("%s without the mutant", test)
-                        .isEmpty();
+                // A fault can make a test wait forever. A test that is only slow must not seem to catch it.
+                Duration limit = timeWithoutMutant(test, empty).multipliedBy(3).plusMinutes(1);
+                assertThat(mutated.test(test, limit))
+                        .as("the failure of %s", test)
+                        .isPresent();
             }
             if (mutant.test().isEmpty() || SIMULATES_ALL) {
                 int seed = search(mutant, mutated);
@@ -92,6 +96,21 @@ class MutantTest {
                 FOUND.put(mutant, seed);
             }
         }
+    }
+
+    /** Fails unless the test passes. */
+    private static synchronized Duration timeWithoutMutant(String test, Path empty)
+            throws IOException, ClassNotFoundException {
+        if (!PASSED_TESTS.containsKey(test)) {
+            try (ProductCopy unchanged = ProductCopy.with(List.of(), empty)) {
+                long startNs = System.nanoTime();
+                assertThat(unchanged.test(test, Duration.ofMinutes(20)))
+                        .as("%s without the mutant", test)
+                        .isEmpty();
+                PASSED_TESTS.put(test, Duration.ofNanos(System.nanoTime() - startNs));
+            }
+        }
+        return PASSED_TESTS.get(test);
     }
 
     /** Returns a seed that fails: the hint if it still does, otherwise the lowest one. */

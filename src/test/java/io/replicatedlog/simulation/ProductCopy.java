@@ -10,6 +10,7 @@ import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,8 +93,9 @@ final class ProductCopy extends URLClassLoader {
      * Runs one test, and returns its first failure.
      *
      * @param test such as {@code log.InMemoryLogTest#shouldTrim}
+     * @param limit a run that takes longer has failed
      */
-    Optional<Throwable> test(String test) throws ClassNotFoundException {
+    Optional<Throwable> test(String test, Duration limit) throws ClassNotFoundException {
         String[] name = test.split("#");
         PostDiscoveryFilter byName = found -> FilterResult.includedIf(found.getSource()
                 .filter(source -> source instanceof MethodSource method && name[1].equals(method.getMethodName()))
@@ -106,8 +108,8 @@ final class ProductCopy extends URLClassLoader {
                                     .selectors(selectClass(loadClass(PROJECT + name[0])))
                                     .filters(EngineFilter.includeEngines("junit-jupiter"), byName)
                                     .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
-                                    // A fault can make a test wait forever.
-                                    .configurationParameter("junit.jupiter.execution.timeout.default", "60s")
+                                    .configurationParameter(
+                                            "junit.jupiter.execution.timeout.default", limit.toSeconds() + "s")
                                     .configurationParameter(
                                             "junit.jupiter.execution.timeout.thread.mode.default", "SEPARATE_THREAD")
                                     .build(),
