@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.http.SlowSenders;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.LogClient;
@@ -55,7 +54,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients go on. A new route or call that can wait for something outside the node gets a row in {@link #ways}.
  */
 @ExtendWith(SharedSecuredCluster.class)
-@Gate
 class BlockedThreadsIT {
 
     /** More than twice the normal number of threads. */
