@@ -16,7 +16,7 @@ final class MisspelledSettings {
 
     /** Settings of the Java client and the command line, and variables that Kubernetes adds for a service with this name. */
     private static final String OTHERS =
-            "REPLICATEDLOG_(CLIENT_.*|URL|TOKEN(_FILE)?|CACERT|SERVICE_(HOST|PORT.*)|PORT(_.*)?)";
+            "REPLICATEDLOG_(CLIENT_.*|URL|TOKEN(_FILE)?|CACERT|DEV_HOST|SERVICE_(HOST|PORT.*)|PORT(_.*)?)";
 
     /** The number of wrong characters up to which two long names are taken for the same. */
     private static final int MAX_TYPOS = 2;

@@ -32,6 +32,7 @@ class MisspelledSettingsTest {
                 "replicatedlog.retention-bytes",
                 "REPLICATEDLOG_TESTING_API_ENABLED",
                 "REPLICATEDLOG_CLIENT_NODES",
+                "REPLICATEDLOG_DEV_HOST",
                 "REPLICATEDLOG_PORT_8080_TCP_ADDR",
                 "REPLICATEDLOG_SERVICE_HOST",
                 "REPLICATED_LOG_SERVICE_HOST",
