@@ -785,7 +785,7 @@ paths:
           description: The consumer
           content:
             application/json:
-              schema: { $ref: "#/components/schemas/Consumer" }
+              schema: { $ref: "#/components/schemas/ConsumerState" }
               examples:
                 billing:
                   value: { name: billing, problems: [], failing: [], failed: 0, retrying: false, mayHaveLost: false, unread: { count: 0, complete: true }, streams: order-*, position: 1200, generation: 0, storedAt: 1767225600000, failedEntries: [], end: 1207 }
@@ -1688,10 +1688,10 @@ components:
       properties:
         consumers:
           type: array
-          items: { $ref: "#/components/schemas/Consumer" }
+          items: { $ref: "#/components/schemas/ConsumerState" }
           description: "In the order of their names"
         next: { type: string, description: "Only if further consumers follow" }
-    Consumer:
+    ConsumerState: # a generated client in Java cannot have a class Consumer
       type: object
       description: A consumer, as of its newest position. One with an invalid position has only name, problems and invalid
       required: [name, problems]

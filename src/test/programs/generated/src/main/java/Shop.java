@@ -27,7 +27,8 @@ public final class Shop {
         streams.ingest("java", Map.of("order", 17), null, "keep", null, null, null, null);
 
         for (int pages = 0; pages < 2; pages++) {
-            StreamEntries page = streams.readStream("java", from, 2, "linearizable", null, null, null, "json", null, null, null, null, null, null);
+            StreamEntries page = streams.readStream("java", from, 2, "linearizable", null, null, null, "json", null, null, null, null, null, null,
+                    null, null, null, null, null, null, null, null, null, null);
             page.getEntries().forEach(entry -> System.out.println(entry.getMessage() == null ? entry.getData() : entry.getMessage()));
             from = page.getNext();
         }
