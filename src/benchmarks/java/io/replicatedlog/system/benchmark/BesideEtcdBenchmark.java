@@ -94,9 +94,6 @@ class BesideEtcdBenchmark {
                 () -> inThreads(
                         threads,
                         number -> log.stream("s" + number).append(MESSAGE, new AppendOptions().expectedEmpty())));
-        rate(
-                "the Java client, 4,000 at a time",
-                () -> Window.run(4_000, 1, () -> log.append(MESSAGE)).requestsPerSecond());
         time("event at a secondary", () -> eventMs(cluster, cluster.secondary(1)));
         time("event at the primary", () -> eventMs(cluster, cluster.primary()));
     }

@@ -4,90 +4,79 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.system.fixture.Command;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
  * Measures this log, JetStream and Kafka, one after the other: three nodes of each on this machine, and messages of 100 B that
- * a majority acknowledges. Not a test: only {@code ./lab brokers} runs it.
+ * a majority acknowledges. Each system uses its own Java client. Not a test: only {@code ./lab brokers} runs it.
  */
 class PeersBenchmark {
 
-    private static final int SECONDS = Integer.getInteger("peers.seconds", 10);
-    private static final int WARM_UP_SECONDS = 9 * SECONDS;
+    private static final int SECONDS = Integer.getInteger("peers.seconds", 3);
     private static final byte[] MESSAGE = "x".repeat(100).getBytes(UTF_8);
+    private static final List<Integer> UNDER_WAY = List.of(1, 64, 4_000, 50_000);
+    private static final int ROUNDS = 3;
 
+    /** This log runs twice, which shows how much the machine's speed drifts. */
     @Test
     void shouldMeasureOneAfterTheOther() throws Exception {
-        say("%-26s %-6s %21s %21s %21s %21s", "", "", "1 under way", "64", "512 or 4,000", "50,000");
-        say("%-26s %-6s" + " %9s %5s %5s".repeat(4), Stream.concat(
-                        Stream.of("", "forced"), Stream.generate(() -> List.of("per s", "p50", "p99"))
-                                .limit(4)
-                                .flatMap(List::stream))
-                .toArray());
-        thisLog();
+        measure("this log", ThisLog::new);
         if (isInstalled("nats-server", "nats-server")) {
-            withItsClient("JetStream, R3, file", "no", JetStreamCluster::new);
+            measure("JetStream", JetStreamCluster::new);
         }
-        withItsClient("Kafka, acks=all", "no", KafkaCluster::new);
-        thisLog();
+        measure("Kafka", KafkaCluster::new);
+        measure("this log", ThisLog::new);
     }
 
-    private static void thisLog() throws Exception {
-        try (ThisLog log = new ThisLog()) {
-            Wrk.append(log.url(), 64, WARM_UP_SECONDS, MESSAGE.length, "majority");
-            row(
-                    "this log, HTTP",
-                    "yes",
-                    connections -> Wrk.append(log.url(), connections, SECONDS, MESSAGE.length, "majority"),
-                    1,
-                    64,
-                    512);
-            measure("this log, its Java client", "yes", log);
-        }
-    }
-
-    private static void withItsClient(String name, String isForced, Callable<? extends PeerCluster> start)
-            throws Exception {
+    private static void measure(String name, Callable<? extends PeerCluster> start) throws Exception {
         try (PeerCluster cluster = start.call()) {
-            measure(name, isForced, cluster);
+            warmUp(name, cluster);
+            Map<Integer, List<Long>> rates = new TreeMap<>();
+            for (int round = 0; round < ROUNDS; round++) {
+                for (int size : UNDER_WAY) {
+                    rates.computeIfAbsent(size, any -> new ArrayList<>()).add(rate(name, cluster, size, SECONDS));
+                }
+            }
+            rates.forEach((size, rounds) -> say(
+                    "%-10s %6d under way: %7d/s, of %s",
+                    name, size, rounds.stream().sorted().toList().get(ROUNDS / 2), rounds));
+
+            long startedAt = System.nanoTime();
+            cluster.killLeader();
+            PeerCluster.within(
+                    Duration.ofSeconds(60),
+                    () -> cluster.append(MESSAGE).toCompletableFuture().get(60, TimeUnit.SECONDS));
+            say(
+                    "%-10s %d ms from SIGKILL of the leader until the next acknowledgement",
+                    name, Duration.ofNanos(System.nanoTime() - startedAt).toMillis());
         }
     }
 
-    private static void measure(String name, String isForced, PeerCluster cluster) throws Exception {
-        Window.run(4_000, WARM_UP_SECONDS / 3, () -> cluster.append(MESSAGE));
-        row(
+    /** Begins with one append at a time, which leaves Java's compiler its share of the processors. */
+    private static void warmUp(String name, PeerCluster cluster) {
+        say(
+                "%-10s new nodes, one under way, per second in steps of %d s: %s",
                 name,
-                isForced,
-                size -> Window.run(size, SECONDS, () -> cluster.append(MESSAGE)),
-                1,
-                64,
-                4_000,
-                50_000);
-        long startedAt = System.nanoTime();
-        cluster.killLeader();
-        PeerCluster.within(
-                Duration.ofSeconds(60),
-                () -> cluster.append(MESSAGE).toCompletableFuture().get(60, TimeUnit.SECONDS));
-        killed(name, Duration.ofNanos(System.nanoTime() - startedAt));
+                5 * SECONDS,
+                Stream.generate(() -> rate(name, cluster, 1, 5 * SECONDS))
+                        .limit(8)
+                        .toList());
+        UNDER_WAY.forEach(size -> rate(name, cluster, size, 2 * SECONDS));
     }
 
-    private static void row(String name, String isForced, IntFunction<Wrk.Result> run, int... sizes) {
-        StringBuilder row = new StringBuilder("%-26s %-6s".formatted(name, isForced));
-        for (int underWay : sizes) {
-            Wrk.Result result = run.apply(underWay);
-            row.append(" %9.0f %5.1f %5.1f".formatted(result.requestsPerSecond(), result.p50Ms(), result.p99Ms()));
-            row.append(result.errors() > 0 ? " (%d errors)".formatted(result.errors()) : "");
+    private static long rate(String name, PeerCluster cluster, int underWay, int seconds) {
+        Wrk.Result result = Window.run(underWay, seconds, () -> cluster.append(MESSAGE));
+        if (result.errors() > 0) {
+            say("%-10s %6d under way: %d appends have failed, and do not count", name, underWay, result.errors());
         }
-        say("%s", row);
-    }
-
-    private static void killed(String name, Duration gap) {
-        say("%-26s %d ms from SIGKILL of the leader until the next acknowledgement", name, gap.toMillis());
+        return Math.round(result.requestsPerSecond());
     }
 
     private static boolean isInstalled(String command, String debianPackage) {

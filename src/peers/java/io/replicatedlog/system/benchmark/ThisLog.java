@@ -10,14 +10,9 @@ import java.util.concurrent.CompletionStage;
 final class ThisLog implements PeerCluster {
 
     private final LibertyCluster cluster = LibertyCluster.start(
-            "peers", 2, Map.of("JVM_ARGS", "", "REPLICATEDLOG_FAILOVER", "automatic"));
+            "peers", 2, Map.of("JVM_ARGS", "", "REPLICATEDLOG_FAILOVER", "automatic", "REPLICATEDLOG_WARM_UP", "on"));
     private final LogClient client = LogClient.of(
             cluster.nodes().stream().map(LibertyNode::url).toArray(String[]::new));
-
-    /** The URL of the primary. */
-    String url() {
-        return cluster.awaitLeader().url();
-    }
 
     @Override
     public CompletionStage<?> append(byte[] message) {
