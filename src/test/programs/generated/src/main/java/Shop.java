@@ -28,7 +28,7 @@ public final class Shop {
 
         for (int pages = 0; pages < 2; pages++) {
             StreamEntries page = streams.readStream("java", from, 2, "linearizable", null, null, null, "json", null, null, null, null, null, null,
-                    null, null, null, null, null, null, null, null, null, null);
+                    null, null, null, null, null, null, null, null, null, null, null);
             page.getEntries().forEach(entry -> System.out.println(entry.getMessage() == null ? entry.getData() : entry.getMessage()));
             from = page.getNext();
         }
