@@ -1,6 +1,7 @@
 package io.replicatedlog.system.benchmark;
 
 import static io.replicatedlog.system.benchmark.AppendBenchmark.say;
+import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.released.Release;
@@ -154,8 +155,6 @@ class BesideLastReleaseBenchmark {
                         .add(Math.round(work.rate(work.connections(), ROUND_S)));
             }
         }
-        rates.forEach((name, rounds) -> say(
-                "%s: %d requests/s, of %s",
-                name, rounds.stream().sorted().toList().get(ROUNDS / 2), rounds));
+        rates.forEach((name, rounds) -> say("%s: %.0f requests/s, of %s", name, median(rounds), rounds));
     }
 }

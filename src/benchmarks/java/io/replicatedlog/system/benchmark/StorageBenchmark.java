@@ -261,6 +261,10 @@ class StorageBenchmark {
         return Arrays.stream(values).sorted().toArray()[values.length / 2];
     }
 
+    static double median(List<? extends Number> values) {
+        return median(values.stream().mapToDouble(Number::doubleValue).toArray());
+    }
+
     private static void delete(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.benchmark;
 
+import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.system.fixture.Command;
@@ -22,31 +23,30 @@ class PeersBenchmark {
     private static final int SECONDS = Integer.getInteger("peers.seconds", 3);
     private static final byte[] MESSAGE = "x".repeat(100).getBytes(UTF_8);
     private static final List<Integer> UNDER_WAY = List.of(1, 64, 4_000, 50_000);
+    private static final int WARM_ROUNDS = Integer.getInteger("peers.warm", 12);
     private static final int ROUNDS = 3;
 
-    /** This log runs twice, which shows how much the machine's speed drifts. */
+    /** This log runs between the others, because the machine's speed drifts. JetStream's server has no compiler to wait for. */
     @Test
     void shouldMeasureOneAfterTheOther() throws Exception {
-        measure("this log", ThisLog::new);
         if (isInstalled("nats-server", "nats-server")) {
-            measure("JetStream", JetStreamCluster::new);
+            measure("JetStream", JetStreamCluster::new, 0);
         }
-        measure("Kafka", KafkaCluster::new);
-        measure("this log", ThisLog::new);
+        measure("this log", ThisLog::new, WARM_ROUNDS);
+        measure("Kafka", KafkaCluster::new, WARM_ROUNDS);
     }
 
-    private static void measure(String name, Callable<? extends PeerCluster> start) throws Exception {
+    private static void measure(String name, Callable<? extends PeerCluster> start, int warmRounds) throws Exception {
         try (PeerCluster cluster = start.call()) {
-            warmUp(name, cluster);
+            warmUp(name, cluster, warmRounds);
             Map<Integer, List<Long>> rates = new TreeMap<>();
             for (int round = 0; round < ROUNDS; round++) {
                 for (int size : UNDER_WAY) {
                     rates.computeIfAbsent(size, any -> new ArrayList<>()).add(rate(name, cluster, size, SECONDS));
                 }
             }
-            rates.forEach((size, rounds) -> say(
-                    "%-10s %6d under way: %7d/s, of %s",
-                    name, size, rounds.stream().sorted().toList().get(ROUNDS / 2), rounds));
+            rates.forEach((size, rounds) ->
+                    say("%-10s %6d under way: %7.0f/s, of %s", name, size, median(rounds), rounds));
 
             long startedAt = System.nanoTime();
             cluster.killLeader();
@@ -59,16 +59,24 @@ class PeersBenchmark {
         }
     }
 
-    /** Begins with one append at a time, which leaves Java's compiler its share of the processors. */
-    private static void warmUp(String name, PeerCluster cluster) {
+    /** Most of the time has one append under way, which leaves Java's compiler its share of the processors. */
+    private static void warmUp(String name, PeerCluster cluster, int rounds) {
         say(
                 "%-10s new nodes, one under way, per second in steps of %d s: %s",
                 name,
                 5 * SECONDS,
                 Stream.generate(() -> rate(name, cluster, 1, 5 * SECONDS))
-                        .limit(8)
+                        .limit(4)
                         .toList());
-        UNDER_WAY.forEach(size -> rate(name, cluster, size, 2 * SECONDS));
+        for (int round = 0; round < rounds; round++) {
+            say(
+                    "%-10s warming up, per second with %s under way: %s",
+                    name,
+                    UNDER_WAY,
+                    UNDER_WAY.stream()
+                            .map(size -> rate(name, cluster, size, size == 1 ? 5 * SECONDS : SECONDS))
+                            .toList());
+        }
     }
 
     private static long rate(String name, PeerCluster cluster, int underWay, int seconds) {
