@@ -3,7 +3,6 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.Appended;
 import io.replicatedlog.client.AtomicAppend;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.Timeout;
  * One Java client appends numbers and another one follows them, while the primary is killed, frozen, and transfers its leadership:
  * {@code -Dclient.rounds=20} for twenty times each.
  */
-@Gate
 class ClientIT {
 
     private static final int ROUNDS = Integer.getInteger("client.rounds", 1);

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Timeout;
 
 /** Acknowledged entries survive when nodes are killed under load and restart with or without their files. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Gate
 class DurabilityIT extends SharedCluster.HealedBeforeEach {
 
+    @Gate
     @Test
     void shouldKeepAcknowledgedEntriesWhenAllNodesAreKilledAtOnce() {
         long epoch = epoch();
@@ -37,6 +37,7 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
         assertThat(epoch()).isGreaterThan(epoch);
     }
 
+    @Gate
     @Test
     void shouldCopyTheLogOfTheSecondariesWhenThePrimaryLosesItsDisk() {
         try (Load load = Load.start(primary)) {

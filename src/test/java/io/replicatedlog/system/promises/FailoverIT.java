@@ -29,7 +29,6 @@ import org.junit.jupiter.api.Timeout;
 /** Automatic fail-over: any node can become the primary. The nodes have the configuration of releases without fail-over. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Gate
 class FailoverIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -52,6 +51,7 @@ class FailoverIT {
         awaitSameLogs();
     }
 
+    @Gate
     @Test
     void shouldAcceptAppendsOnEveryNode() {
         for (LibertyNode node : cluster.nodes()) {
@@ -64,6 +64,7 @@ class FailoverIT {
         assertThat(bad.problem()).isEqualTo("invalid-write-concern");
     }
 
+    @Gate
     @Test
     void shouldShowALinearizableReadOnEachNodeWhatAMajorityHolds() {
         for (LibertyNode node : cluster.nodes()) {
@@ -83,6 +84,7 @@ class FailoverIT {
     }
 
     /** Runs once in a build, or as often as {@code -Dfailovers=100} says. */
+    @Gate
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void shouldElectANewPrimaryWhenThePrimaryIsKilledUnderLoad() {
@@ -111,6 +113,7 @@ class FailoverIT {
         }
     }
 
+    @Gate
     @Test
     void shouldReplaceAFrozenPrimary() {
         LibertyNode frozen = leader();
@@ -134,6 +137,7 @@ class FailoverIT {
         assertThat(frozen.log()).contains("No longer primary");
     }
 
+    @Gate
     @Test
     void shouldFailNoRequestWithAKeyThroughAKillAHangAStopAndAPromotion() {
         LibertyNode frozen = leader();
@@ -168,6 +172,7 @@ class FailoverIT {
         }
     }
 
+    @Gate
     @Test
     void shouldNotCreateANewLogOnAWipedNode() {
         LibertyNode first = cluster.primary();
@@ -212,6 +217,7 @@ class FailoverIT {
         assertThat(awaitSameLogs()).contains("by two");
     }
 
+    @Gate
     @Test
     void shouldTransferLeadershipToThePromotedNode() {
         LibertyNode before = leader();
@@ -255,6 +261,7 @@ class FailoverIT {
     }
 
     /** Runs last, because it leaves two nodes dead. */
+    @Gate
     @Test
     @Order(Order.DEFAULT + 1)
     void shouldNotPromoteADeadNodeAndBecomeReadOnlyWhenTwoOfThreeNodesAreDown() {
@@ -274,6 +281,7 @@ class FailoverIT {
         assertThat(alone.client().get("/health/live").status()).isEqualTo(200);
     }
 
+    @Gate
     @Test
     void shouldAnswerAForwardedAppendWhenAHangingPrimaryCanGetNoSuccessor() {
         LibertyNode primary = leader();

@@ -32,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Named streams on real nodes. The simulation checks which entries are in a stream, and conditions. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Gate
 class StreamsIT extends SharedCluster.HealedBeforeEach {
 
     private static final String STREAMS = "/api/v1/streams/";
@@ -140,6 +139,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
+    @Gate
     @Test
     void shouldReadWaitForAndFollowAPrefix() {
         LogClient client = cluster.secondary(1).client();
@@ -159,6 +159,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
     }
 
     /** Nothing is stored, and the detail says what is allowed. */
+    @Gate
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
             /api/v1/streams/a%20b        | {"message":"a"}                                                              | invalid-stream
@@ -186,6 +187,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
+    @Gate
     @Test
     void shouldAppendToSeveralStreamsOrToNone() {
         LogClient client = cluster.secondary(1).client();
@@ -208,6 +210,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
                 .isEqualTo("both-2");
     }
 
+    @Gate
     @Test
     void shouldStoreARepeatedAppendOnceAndRefuseItsKeyForAnotherStream() {
         LogClient client = cluster.secondary(1).client();
@@ -228,6 +231,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
                 .build();
     }
 
+    @Gate
     @Test
     void shouldWakeTheReadersOfAStreamAlone() {
         LogClient client = cluster.secondary(1).client();
@@ -245,6 +249,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
+    @Gate
     @Test
     void shouldWaitForTheNewestEntryOfAnEmptyStream() {
         LogClient client = cluster.secondary(1).client();
@@ -257,6 +262,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         assertThat(newest.join().body()).contains("\"message\":\"placed\"");
     }
 
+    @Gate
     @Test
     void shouldFollowFromTheNewestEntry() {
         LogClient client = cluster.primary().client();
@@ -274,6 +280,7 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
     }
 
     /** Trimmed entries of other streams do not matter to a reader. */
+    @Gate
     @Test
     void shouldContinueWhereAQuietStreamWasReadAfterATrim() {
         LogClient client = cluster.primary().client();
