@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class BesideEtcdBenchmark {
 
     private static final int SECONDS = Integer.getInteger("peers.seconds", 3);
-    private static final int WARM_ROUNDS = Integer.getInteger("peers.warm", 5);
+    private static final int WARM_ROUNDS = Integer.getInteger("peers.warm", 8);
     private static final int ROUNDS = Integer.getInteger("peers.rounds", 5);
     private static final int THREADS = 64;
     private static final int EVENTS = 3 * SECONDS;

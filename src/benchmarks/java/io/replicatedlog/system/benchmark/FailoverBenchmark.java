@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  */
 class FailoverBenchmark {
 
-    private static final int TIMES = Integer.getInteger("bench.times", 20);
+    private static final int TIMES = Integer.getInteger("bench.times", 8);
     private static final boolean IS_WARM = !Boolean.getBoolean("bench.cold");
     private static final Map<String, String> DEFAULTS = Map.of("REPLICATEDLOG_FAILOVER", "", "JVM_ARGS", "");
 
