@@ -65,11 +65,29 @@ class VerifyUnitTest {
         assertThat(metric("killed", "TERM")).isEqualTo(3);
     }
 
+    @Test
+    void shouldAcceptTheErasureThatTheOperatorNames() throws Exception {
+        box.log.fillTo(3, "m");
+        box.log.set(2, new FakeLog.Entry(2, "audit-1", "a name"));
+        box.succeed("audit seal @evidence --key @key");
+        box.log.erase("'streams':'audit-1','before':3", 2);
+        box.succeed("audit seal @evidence --key @key");
+
+        assertThat(metric("exited", verify("--streams audit-*"))).isOne();
+        assertThat(verify("--streams audit-* --accept-erasure 3")).isZero();
+    }
+
     private int verify() throws IOException {
+        return verify("");
+    }
+
+    private int verify(String options) throws IOException {
         String line = setting("ExecStart")
                 .replaceFirst(".*\\.jar ", "")
                 .replace("evidence", "@evidence")
-                .replace("${KEEP}", "90d");
+                .replace("${KEEP}", "90d")
+                .replace("$VERIFY_OPTIONS", options)
+                .strip();
         return box.run(line, InputStream.nullInputStream()).status();
     }
 
