@@ -136,6 +136,27 @@ class StuckConsumerIT {
     }
 
     @Test
+    void shouldKeepTheOrderOnceAWrongSetAsideIsUndone() {
+        long bad = order("order-7", CHEQUE);
+        long behind = order("order-7", "paid");
+        order("order-7", "shipped");
+        run("post");
+        awaitShown("Main Street");
+        assertThat(command("set-aside", "billing", "" + behind).output()).contains("To undo this, dismiss entry");
+
+        command("dismiss", "billing", "" + behind).output();
+        command("rewind", "billing", "--to", "" + bad).output();
+        service.isRepaired = true;
+
+        awaitBilled(orders.size());
+        awaitShown("\"problems\":[]");
+        assertThat(service.billed.stream()
+                        .map(order -> order.replace(" in a replay", ""))
+                        .distinct())
+                .containsExactlyElementsOf(orders);
+    }
+
+    @Test
     void shouldKeepTheErrorThroughAFailOverAndLoseItWithAnErasure() {
         long erased = order("order-6", CHEQUE);
         long trimmed = order("order-7", "cheque of High Street");

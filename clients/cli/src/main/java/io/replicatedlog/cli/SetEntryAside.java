@@ -29,7 +29,8 @@ final class SetEntryAside extends ConsumerCommand {
                         + "; to deliver it again: consumers retry " + name + " " + offset);
         if (answer.containsKey("failingInstead")) {
             shell.note("Entry " + offset + " was not failing; " + name + " still fails at entry "
-                    + number(answer, "failingInstead"));
+                    + number(answer, "failingInstead") + ". To undo this, dismiss entry " + offset
+                    + ", and rewind to the consumer's position");
         }
     }
 }
