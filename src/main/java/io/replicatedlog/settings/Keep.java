@@ -29,11 +29,14 @@ public record Keep(String text, long ms) {
         return FOREVER.text.equals(text)
                 ? FOREVER
                 : Ages.parse(text)
-                        .filter(age -> !age.isZero())
+                        .filter(age -> !age.isZero() && !Ages.isInMinutes(text))
                         .map(Duration::toMillis)
                         .map(ms -> new Keep(text, ms))
-                        .orElseThrow(() -> new ConfigurationException(
-                                PROPERTY, text, "forever, or an age in s, m (minutes), h, d or y, such as 90d"));
+                        .orElseThrow(
+                                () -> new ConfigurationException(
+                                        PROPERTY,
+                                        text,
+                                        "forever, or an age in s, h, d or y, such as 90d; m is refused, because a person might mean months"));
     }
 
     public boolean isForever() {

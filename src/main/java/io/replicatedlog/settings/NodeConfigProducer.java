@@ -27,6 +27,7 @@ public class NodeConfigProducer {
                 NodeConfigProducer::isThere);
         NodeConfig read = reader.read();
         MisspelledSettings.warnings(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
+        read.storage().erase().rules().warnings().forEach(LOG::warning);
         return read;
     }
 

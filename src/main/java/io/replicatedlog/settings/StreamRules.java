@@ -87,6 +87,15 @@ public final class StreamRules {
         }
     }
 
+    /** A warning for each rule of expiry by which a person might mean months. */
+    List<String> warnings() {
+        return expire().stream()
+                .filter(rule -> Ages.isInMinutes(rule.age()))
+                .map(rule -> EXPIRE + " erases the entries of " + rule.streams() + " after " + Ages.inWords(rule.age())
+                        + ", because m means minutes. For months, give days")
+                .toList();
+    }
+
     private static Stream<String> items(Optional<String> list) {
         return Stream.of(list.orElse("").split(",")).map(String::strip).filter(item -> !item.isEmpty());
     }

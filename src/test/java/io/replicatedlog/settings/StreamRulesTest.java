@@ -104,6 +104,14 @@ class StreamRulesTest {
         assertThat(rules("audit-*", "audit-*=1m").expire()).hasSize(1);
     }
 
+    @Test
+    void shouldWarnOfEachRuleInMinutes() {
+        assertThat(kept("audit-*=7y,cart-*=6m,session-*=1800s").warnings())
+                .singleElement()
+                .asString()
+                .contains("cart-* after 6 minutes");
+    }
+
     private static StreamRules kept(String expire) {
         Map<String, String> settings = Map.of(
                 "replicatedlog.keep", "forever", "replicatedlog.protect", "audit-*", "replicatedlog.expire", expire);

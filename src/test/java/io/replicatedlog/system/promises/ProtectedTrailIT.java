@@ -115,7 +115,7 @@ class ProtectedTrailIT {
                         "REPLICATEDLOG_REVOKED_FILE",
                                 Files.writeString(folder.resolve("revoked"), "leaver")
                                         .toString(),
-                        "REPLICATEDLOG_EXPIRE", "mail-*=1y",
+                        "REPLICATEDLOG_EXPIRE", "mail-*=1y,cart-*=6m",
                         "REPLICATEDLOG_RETENTION_BYTES", "1000000000"));
         lift(secondaries.get(0));
         await().atMost(Duration.ofSeconds(30))
@@ -124,6 +124,7 @@ class ProtectedTrailIT {
                                 secondaries.get(0).url() + " .* other rules: protect, expire, retention, revoked\n")
                         .containsOnlyOnce("other rules")
                         .contains("Protected streams: audit-*\n"));
+        assertThat(secondaries.get(0).node().log()).contains("erases the entries of cart-* after 6 minutes");
         assertThat(primary.admin().get("/metrics").body())
                 .containsPattern("replicatedlog_secondary_other_rules\\{.*"
                         + secondaries.get(0).port() + ".*} 1");

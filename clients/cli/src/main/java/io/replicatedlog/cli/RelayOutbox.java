@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import io.replicatedlog.cli.calls.Age;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.log.Ages;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
@@ -48,6 +49,9 @@ final class RelayOutbox extends DatabaseCommand {
     BiFunction<LogClient, Database, Work> work(Schema schema) {
         if (name.isEmpty() || !StreamName.isValid(Relay.RECEIPTS + name)) {
             throw connection.misuse("NAME must have 1 to 193 of the characters A-Z a-z 0-9 - _ . ~ :");
+        }
+        if (Ages.isInMinutes(keep)) {
+            throw connection.misuse("m means minutes, and a restore would then lack the sent rows; give hours or days");
         }
         Relay.Settings settings = new Relay.Settings(
                 name,

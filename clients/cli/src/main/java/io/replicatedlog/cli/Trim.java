@@ -178,8 +178,8 @@ final class Trim implements Callable<Integer> {
     }
 
     private long archivedBefore(AdminCalls calls, JsonObject state) throws IOException, InterruptedException {
-        long keptMs =
-                System.currentTimeMillis() - Age.of("--keep", keep, connection).toMillis();
+        long keptMs = System.currentTimeMillis()
+                - Age.toKeep(keep, connection, shell::note).toMillis();
         String log = state.getString("logId", "");
         long before;
         try {

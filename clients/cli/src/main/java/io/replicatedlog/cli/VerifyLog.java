@@ -148,7 +148,7 @@ final class VerifyLog implements Callable<Integer> {
             List<String> copies = backup == null ? connection.urls() : List.of(backup.toString());
             return verify(
                     copies,
-                    Optional.ofNullable(keep).map(age -> Age.of("--keep", age, connection)),
+                    Optional.ofNullable(keep).map(age -> Age.toKeep(age, connection, shell::note)),
                     Optional.ofNullable(verifier).map(VerifierKey::ofArgument));
         } catch (ParameterException e) {
             throw e;

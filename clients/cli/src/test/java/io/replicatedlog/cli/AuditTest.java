@@ -505,6 +505,8 @@ class AuditTest {
         Result early = run(VERIFY + " --keep 26h");
         assertFailure(early, 1, "Entries were trimmed that are younger than 26h");
         assertThat(early.out()).contains("NODE: entry 6 was trimmed too early");
+
+        assertThat(run(VERIFY + " --keep 6m").err()).contains("--keep 6m means 6 minutes");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.replicatedlog.cli.calls;
 
 import io.replicatedlog.log.Ages;
 import java.time.Duration;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -12,6 +13,14 @@ public final class Age {
 
     public static Duration of(String option, String value, Connection connection) {
         return of(option, value, connection.command.commandLine());
+    }
+
+    /** For a {@code --keep} that must accept minutes, as earlier releases did. Says so, because a person might mean months. */
+    public static Duration toKeep(String value, Connection connection, Consumer<String> notes) {
+        if (Ages.isInMinutes(value)) {
+            notes.accept("--keep " + value + " means " + Ages.inWords(value) + ". For months, give days");
+        }
+        return of("--keep", value, connection);
     }
 
     public static Duration of(String option, String value, CommandLine command) {
