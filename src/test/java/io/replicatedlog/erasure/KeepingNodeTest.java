@@ -63,7 +63,7 @@ class KeepingNodeTest extends LoneNode {
 
     @Test
     void shouldTrimOnlyOldEntriesAndRecordEachTrim() {
-        start("1m");
+        start("60s");
         append("order-1", "old");
         append("order-1", "old, too");
         time.advance(MINUTE_MS);
@@ -105,7 +105,7 @@ class KeepingNodeTest extends LoneNode {
 
     @Test
     void shouldNotBelieveAClockThatJumpsAhead() {
-        start("1m");
+        start("60s");
         append("order-1", "young");
         time.setWallClock(time.wallClockMs() + YEAR_MS);
 
@@ -114,7 +114,7 @@ class KeepingNodeTest extends LoneNode {
 
     @Test
     void shouldKeepAYoungEntryBeforeThoseOfAClockThatWasBehind() {
-        start("1m");
+        start("60s");
         append("order-1", "young");
         time.setWallClock(time.wallClockMs() - YEAR_MS);
         for (int i = 0; i < 10; i++) {
@@ -128,7 +128,7 @@ class KeepingNodeTest extends LoneNode {
     @Test
     void shouldKeepYoungEntriesBeyondTheRetainedSize() {
         settings.put("replicatedlog.retention-bytes", "4096");
-        start("1m");
+        start("60s");
         for (int i = 0; i < 10; i++) {
             append("", i + "x".repeat(1_000));
         }
@@ -141,7 +141,7 @@ class KeepingNodeTest extends LoneNode {
 
     @ParameterizedTest
     @CsvSource({
-        "1m, replicatedlog.retention-ms, 59999, at least 60000",
+        "60s, replicatedlog.retention-ms, 59999, at least 60000",
         "forever, replicatedlog.retention-ms, 59999, no value",
         "forever, replicatedlog.retention-bytes, 5000, no value"
     })
@@ -156,7 +156,7 @@ class KeepingNodeTest extends LoneNode {
     @Test
     void shouldFreeAFullDiskAndRecordThatAfterwards() {
         settings.put("replicatedlog.segment-bytes", "4096");
-        start("1m");
+        start("60s");
         assertThatThrownBy(() -> {
                     for (int i = 0; i < 10_000; i++) {
                         append("", i + "x".repeat(i < 80 ? 1_000 : 0));
@@ -173,7 +173,7 @@ class KeepingNodeTest extends LoneNode {
     void shouldRecordATrimAtTheLimitOfStreamsAndEraseNoRecord() {
         settings.put("replicatedlog.max-streams", "1");
         settings.put("replicatedlog.expire", "l*=1s");
-        start("1m");
+        start("60s");
         append("order-1", "old");
         time.advance(MINUTE_MS);
         append("order-1", "young");
