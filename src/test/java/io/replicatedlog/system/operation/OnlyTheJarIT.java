@@ -157,10 +157,12 @@ class OnlyTheJarIT {
 
         cook(new Recipe(
                 "echo shipped | replicated-log append order-17; replicated-log read order-17", "paid\nshipped"));
-        cook(new Recipe("replicated-log audit verify evidence", "…entry 0 was trimmed; not checked\n…1 entry matches"));
+        cook(new Recipe(
+                "replicated-log audit verify evidence",
+                "…\n…: entry 0 was trimmed; not checked\n…\n…: 1 entry matches"));
         cook(new Recipe(
                 "curl -s $REPLICATEDLOG_URL/metrics | grep -E '^(memory_maxHeap|threadpool_size)' | sort",
-                "memory_maxHeap_bytes… 3.145728E8\nthreadpool_size…"));
+                "memory_maxHeap_bytes… 3.145728E8\nthreadpool_size…\n…"));
         cook(new Recipe("seq 100000 | replicated-log append; replicated-log read | head -n 1", "paid"));
         assertThat(folder.resolve("home/.replicated-log/node-" + PORT + "/replicated-log/logs/messages.log"))
                 .exists();

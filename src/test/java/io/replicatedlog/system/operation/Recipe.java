@@ -4,12 +4,14 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.ProcessFamily;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
  * A command of a page, and its documented output.
  *
  * @param script for bash
- * @param output {@code …} matches any text
+ * @param output {@code …} matches any text within its line; a line that is only {@code …} matches any lines, or none
  */
 record Recipe(String script, String output) {
 
@@ -63,37 +65,52 @@ record Recipe(String script, String output) {
     }
 
     /**
-     * Runs the script and compares its output.
+     * Runs the script and compares its output. A failure kills all processes that the script has started.
      *
      * @param bash has the working directory and the environment
      */
     void cook(ProcessBuilder bash) throws IOException, InterruptedException {
         bash.command("bash", "-euo", "pipefail", "-c", script);
         // On a slow machine, ./cluster says what it waits for.
-        assertThat(output(bash).replaceAll("(?m)^Waiting: .*\n", "")).as(script).matches(pattern(output));
+        output(bash, printed -> assertMatches(printed.replaceAll("(?m)^Waiting: .*\n", "")));
     }
 
-    /** Runs a program that must succeed, and returns its output. */
+    /** Runs a program that must succeed, and returns its output. A failure kills all processes that the program has started. */
     static String output(ProcessBuilder builder) throws IOException, InterruptedException {
+        return output(builder, printed -> {});
+    }
+
+    private static String output(ProcessBuilder builder, Consumer<String> check)
+            throws IOException, InterruptedException {
         Path file = Files.createTempFile(
                 "output", ".txt"); // processes that the program leaves running would keep a pipe open
         try {
-            Process process = builder.redirectErrorStream(true)
-                    .redirectOutput(file.toFile())
-                    .start();
-            int status = process.waitFor();
-            String output = Files.readString(file, StandardCharsets.UTF_8);
-            assertThat(status).as(output).isZero();
-            return output;
+            ProcessFamily processes =
+                    ProcessFamily.start(builder.redirectErrorStream(true).redirectOutput(file.toFile()));
+            try {
+                int status = processes.first().waitFor();
+                String output = Files.readString(file, StandardCharsets.UTF_8);
+                assertThat(status).as(output).isZero();
+                check.accept(output);
+                return output;
+            } catch (IOException | InterruptedException | RuntimeException | AssertionError e) {
+                processes.kill();
+                throw e;
+            }
         } finally {
             Files.delete(file);
         }
     }
 
-    /** The output may end with a line end or without. */
-    private static Pattern pattern(String expected) {
-        String regex =
-                Stream.of(expected.strip().split("…", -1)).map(Pattern::quote).collect(joining(".*?"));
-        return Pattern.compile("\\s*" + regex + "\\s*", Pattern.DOTALL);
+    /** Ignores white space around the output, and at the end of a line. */
+    void assertMatches(String printed) {
+        String lines = output.strip().lines().map(Recipe::pattern).collect(joining());
+        assertThat(printed + "\n").as(script).matches("\\s*" + lines + "\\s*");
+    }
+
+    private static String pattern(String line) {
+        return "…".equals(line)
+                ? "(?s:.*\n)?"
+                : Stream.of(line.split("…", -1)).map(Pattern::quote).collect(joining("[^\\n]*", "", "[ \\t\\r]*\n"));
     }
 }

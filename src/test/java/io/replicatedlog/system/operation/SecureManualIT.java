@@ -96,7 +96,7 @@ class SecureManualIT {
 
     @Test
     void shouldTakeAWrongOptionOfJavaForAWrongSetting() throws Exception {
-        cook("JVM_ARGS=-Xmx1gb replicated-log || echo $?", "…Node stops, …Java refuses JVM_ARGS…-Xmx1gb…\n78");
+        cook("JVM_ARGS=-Xmx1gb replicated-log || echo $?", "…\nNode stops, …Java refuses JVM_ARGS…-Xmx1gb…\n78");
     }
 
     @Test
