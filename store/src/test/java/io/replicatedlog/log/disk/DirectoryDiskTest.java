@@ -4,13 +4,13 @@ import static io.replicatedlog.log.SampleRecords.append;
 import static io.replicatedlog.log.SampleRecords.messages;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
@@ -60,10 +61,27 @@ class DirectoryDiskTest {
     @Tag("exhaustive")
     void shouldReportAMissingWritePermission() throws IOException {
         Path directory = Files.createDirectory(parent.resolve("closed"));
-        assumeTrue(directory.toFile().setWritable(false) && !Files.isWritable(directory), "root may write everywhere");
+        assertThat(directory.toFile().setWritable(false)).isTrue();
+        List<String> command = new ArrayList<>();
+        if (Files.isWritable(directory)) { // root ignores permissions unless it loses this capability
+            command.addAll(List.of("setpriv", "--bounding-set=-dac_override", "--inh-caps=-dac_override"));
+        }
+        String java = System.getProperty("java.home") + "/bin/java";
+        command.addAll(List.of(
+                java, "-cp", System.getProperty("java.class.path"), Open.class.getName(), directory.toString()));
 
-        assertThatThrownBy(() -> new DirectoryDisk(directory))
-                .hasMessage("permission denied: " + directory.resolve("lock"));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+
+        assertThat(process.getInputStream())
+                .asString(StandardCharsets.UTF_8)
+                .contains("IOException: permission denied: " + directory.resolve("lock") + System.lineSeparator());
+    }
+
+    /** Opens a directory in a process of its own. */
+    static final class Open {
+        public static void main(String[] arguments) throws IOException {
+            new DirectoryDisk(Path.of(arguments[0])).close();
+        }
     }
 
     @Test
