@@ -81,9 +81,7 @@ class LonePrimaryIT {
     /** Stops the node while clients follow the log, one of which does not read; orchestrators kill a node after 45 s. */
     @AfterAll
     static void shouldStopInTimeWhileClientsFollowTheLog() throws IOException {
-        if (node == null || !node.isRunning()) {
-            return;
-        }
+        assertThat(node.isRunning()).as(node::log).isTrue();
         String bulk = LogClient.bulk("x".repeat(MAX_MESSAGE_BYTES), 5, 1);
         for (int i = 0; i < 150; i++) { // more than the buffers between node and client hold
             assertThat(node.client().post(APPEND, bulk).status()).isEqualTo(200);
