@@ -1,7 +1,9 @@
 package io.replicatedlog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,22 +15,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** What {@code .ci/run} does after a failure. All programs that it calls are stubs. */
+/** What {@code .ci/run} does after a failure or a skip. All programs that it calls are stubs. */
 @EnabledOnOs(OS.LINUX)
 class CiRunTest {
 
-    /** Notes its call, and fails if that matches the pattern in {@code FAILS}. */
+    /** Notes its call, and fails if that matches the pattern in {@code FAILS}. Maven's only test has the result {@code RESULT}. */
     private static final String STUB = """
             #!/bin/sh
             call="${0##*/} $*"
             echo "$call" >>"$CALLS"
             status=0
             ! echo "$call" | grep -qE "$FAILS" || status=1
+            report() {
+              mkdir -p module/target/failsafe-reports
+              echo "<testsuite name='a.$CLASS'><testcase classname='a.$CLASS' name='shouldWork'>$1</testcase></testsuite>" \
+                >"module/target/failsafe-reports/TEST-a.$CLASS.xml"
+            }
             case $status$call in
-              0mvn*) echo '[INFO] BUILD SUCCESS' ;;
+              0mvn*) report "$RESULT"; echo '[INFO] BUILD SUCCESS' ;;
               1mvn*)
-                echo '[ERROR] a.SomeTest.shouldWork -- Time elapsed: 0.1 s <<< FAILURE!'
+                report "${RESULT:-<failure/>}"
                 echo '[INFO] BUILD FAILURE'
                 case $call in *--fail-never*) status=0 ;; esac
                 ;;
@@ -42,6 +51,9 @@ class CiRunTest {
 
     @BeforeEach
     void makeACheckout() throws IOException {
+        assumeTrue(
+                Command.succeeds("python3", "-c", "import sys; assert sys.version_info >= (3, 10)"),
+                "needs Python 3.10");
         for (String name :
                 ".ci/install .ci/lint .ci/clients .ci/containers scripts/release lab bin/mvn bin/npm bin/promtool bin/git"
                         .split(" ")) {
@@ -51,6 +63,8 @@ class CiRunTest {
                 "bin/nice",
                 "#!/bin/sh\n[ $# = 0 ] || { shift 2; exec \"$@\"; }\n"); // a busy machine would starve a stage
         program(".ci/run", Files.readString(Path.of(".ci/run")));
+        program(".ci/results.py", Files.readString(Path.of(".ci/results.py")));
+        program(".ci/allowed-skips", "ListedTest.* | needs a moon | No machine has one.");
     }
 
     private void program(String name, String text) throws IOException {
@@ -90,12 +104,66 @@ class CiRunTest {
         assertThat(calls()).last().asString().startsWith("mvn").contains("!side-by-side");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "SomeTest, <skipped message='needs a moon'/>, a.SomeTest.shouldWork: needs a moon",
+        "ListedTest, <skipped>needs root</skipped>, a.ListedTest.shouldWork: needs root",
+        "ListedTest, <error/>, test a.ListedTest.shouldWork",
+        "SomeTest, <cut, unreadable report"
+    })
+    void shouldFailAFullRunForAProblemInAReport(String name, String result, String problem) {
+        assertThat(run("^none", "--full", "units")
+                        .with("CLASS", name)
+                        .with("RESULT", result)
+                        .output(1))
+                .contains(problem);
+    }
+
+    @Test
+    void shouldAllowAListedSkipOnlyWithItsReason() throws IOException {
+        Program run = run("^none", "--full", "units")
+                .with("CLASS", "ListedTest")
+                .with("RESULT", "<skipped>needs a moon</skipped>");
+        run.output();
+
+        program(".ci/allowed-skips", "ListedTest.* | needs a moon |");
+
+        assertThat(run.output(1)).contains("needs a test, a message and a reason");
+    }
+
+    @Test
+    void shouldIgnoreTheSkipsOfAnEarlierRunOfTheGate() {
+        run("^none", "units")
+                .with("CLASS", "EarlierTest")
+                .with("RESULT", "<skipped/>")
+                .output();
+
+        assertThat(run("^none", "--full", "units").output()).doesNotContain("failed");
+    }
+
+    @Test
+    void shouldNotCountAClassOfAnEarlierRun() {
+        run("^none", "--full", "mutants").with("CLASS", "MutantTest").output();
+
+        assertThat(run("^none", "--full", "mutants").output(1)).contains("MutantTest has not run");
+    }
+
+    @Test
+    void shouldFailIfTheBuildFailsWithoutAFailedTest() {
+        assertThat(run("^mvn", "--full", "units")
+                        .with("RESULT", "<system-out/>")
+                        .output(1))
+                .contains("stage units");
+    }
+
     private Program run(String fails, String... arguments) {
         return new Program("sh", "-c", ".ci/run " + String.join(" ", arguments))
                 .in(folder.resolve("checkout"))
                 .with("PATH", folder + "/checkout/bin:" + System.getenv("PATH"))
                 .with("CI_WORK", "") // a real run may have started this test
                 .with("CALLS", folder + "/calls")
+                .with("CLASS", "SomeTest")
+                .with("RESULT", "")
                 .with("FAILS", fails);
     }
 

@@ -74,7 +74,7 @@ class FaultyPlaceIT {
 
     @Test
     void shouldSlowDownTheForcesOfANode() {
-        assumeTrue(ForceFaults.arePossible());
+        assumeTrue(ForceFaults.arePossible(), "a process can be traced");
         append();
         Process tracer = ForceFaults.inject(node, ForceFaults.SLOW);
         long startedAt = System.nanoTime();

@@ -1,0 +1,87 @@
+"""Reads the XML reports of Surefire and Failsafe below the working directory.
+
+  results.py outdate   marks the existing reports, so that the other commands ignore them
+  results.py problems  prints each failed test, and each skipped test that allowed-skips does not list; fails if there is one
+  results.py classes   prints the classes that have run a test
+"""
+
+import os
+import sys
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from pathlib import Path
+from xml.etree import ElementTree
+
+ALLOWED_SKIPS = Path(__file__).with_name("allowed-skips")
+
+# The modification time of an outdated report. It is not deleted, because .ci/run lists the slowest classes at its end.
+OUTDATED = 0
+
+
+def reports() -> Iterator[Path]:
+    for folder, children, _ in os.walk("."):
+        children[:] = sorted(set(children) - {"target", "node_modules", "src", ".git"})
+        for report in sorted(Path(folder).glob("target/*-reports/TEST-*.xml")):
+            if report.stat().st_mtime != OUTDATED:
+                yield report
+
+
+def allowed_skips() -> Iterator[tuple[str, str]]:
+    for line in ALLOWED_SKIPS.read_text(encoding="utf-8").splitlines():
+        if line.strip() and not line.startswith("#"):
+            fields = [field.strip() for field in line.split("|")]
+            if len(fields) != 3 or not all(fields):
+                sys.exit(f"ci: each line of {ALLOWED_SKIPS.name} needs a test, a message and a reason: {line}")
+            yield fields[0], fields[1]
+
+
+def simple_name(class_name: str) -> str:
+    return class_name.rpartition(".")[2].partition("$")[0]
+
+
+def problem(test: ElementTree.Element, allowed: list[tuple[str, str]]) -> str | None:
+    owner, method = test.get("classname", ""), test.get("name", "")
+    if any(result.tag in ("failure", "error") for result in test):
+        return f"test {owner}.{method}"
+    skip = test.find("skipped")
+    if skip is None:
+        return None
+    message = (skip.get("message") or skip.text or "").partition("\n")[0]
+    if any(fnmatchcase(f"{simple_name(owner)}.{method}", name) and part in message for name, part in allowed):
+        return None
+    return f"skipped, and not in .ci/allowed-skips: {owner}.{method}: {message}"
+
+
+def problems() -> Iterator[str]:
+    allowed = list(allowed_skips())
+    for report in reports():
+        try:
+            yield from filter(None, (problem(test, allowed) for test in ElementTree.parse(report).iter("testcase")))
+        except ElementTree.ParseError as error:
+            yield f"unreadable report {report}: {error}"
+
+
+def classes() -> Iterator[str]:
+    for report in reports():
+        suite = ElementTree.parse(report).getroot()
+        if any(test.find("skipped") is None for test in suite.iter("testcase")):
+            yield simple_name(suite.get("name", ""))
+
+
+def main() -> None:
+    match sys.argv[1:]:
+        case ["outdate"]:
+            for report in reports():
+                os.utime(report, (OUTDATED, OUTDATED))
+        case ["problems"]:
+            if found := list(problems()):
+                print(*found, sep="\n")
+                sys.exit(1)
+        case ["classes"]:
+            print(*classes(), sep="\n")
+        case _:
+            sys.exit(__doc__)
+
+
+if __name__ == "__main__":
+    main()
