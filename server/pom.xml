@@ -354,7 +354,15 @@
               <target>
                 <sync todir="${project.build.outputDirectory}">
                   <fileset dir="../store/target/classes"/>
-                  <preserveintarget excludes="io/replicatedlog/log/** io/replicatedlog/identity/** io/replicatedlog/backup/** io/replicatedlog/calls/**"/>
+                  <!-- Keeps resources, and the classes of each package that the server has sources for. -->
+                  <preserveintarget>
+                    <or>
+                      <filename name="**/*.class" negate="true"/>
+                      <present targetdir="${project.build.sourceDirectory}">
+                        <regexpmapper from="^(.*)/[^/]*" to="\1" handledirsep="true"/>
+                      </present>
+                    </or>
+                  </preserveintarget>
                 </sync>
               </target>
             </configuration>
