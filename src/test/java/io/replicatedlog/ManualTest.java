@@ -55,7 +55,8 @@ class ManualTest {
     @ParameterizedTest
     @MethodSource("pages")
     void shouldNameReleasesAndNoCommits(String page) throws IOException {
-        assertThat(text("docs/" + page)).doesNotContain("197f5b3", "67b963b", "0b6fb25", "2b20664", "baf8c3c");
+        assertThat(text("docs/" + page))
+                .doesNotContain("197f5b3", "67b963b", "0b6fb25", "2b20664", "baf8c3c", "f84037f");
     }
 
     /** The linters and {@code PackagedClientsIT} check the files. */

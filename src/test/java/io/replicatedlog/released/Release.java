@@ -9,7 +9,8 @@ public enum Release {
     WITH_STREAMS("67b963b"),
     WITH_CONSUMERS("0b6fb25"),
     WITH_ERASURES("2b20664"),
-    WITH_PACKAGES("baf8c3c");
+    WITH_PACKAGES("baf8c3c"),
+    WITH_TABLES("f84037f");
 
     private final String commit;
 
@@ -28,6 +29,11 @@ public enum Release {
 
     public boolean hasChannels() {
         return compareTo(WITH_PACKAGES) >= 0;
+    }
+
+    /** Returns whether the recording has a record of a trim, an archive with an age, and a position with lists. */
+    public boolean hasGuardsAndLists() {
+        return compareTo(WITH_TABLES) >= 0;
     }
 
     public boolean hasStreams() {

@@ -1,6 +1,7 @@
 package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The jar continues a release's evidence of chosen streams, its pruned archive, and its parallel consumer. */
+/** The jar continues a release's evidence of chosen streams, its archives, and its consumers. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @SideBySide
 @TestInstance(Lifecycle.PER_CLASS)
@@ -103,22 +104,54 @@ class ReleasedJobsIT {
     void shouldContinueAParallelConsumerAtItsOldestUnhandledEntry() throws IOException {
         assertThat(run("read consumer:packing --last 1").output()).contains("\"owner\":", "\"takeOvers\":1");
 
-        List<String> handled = consume();
+        List<String> handled = consume("packing", "box-*");
 
         assertThat(handled)
                 .containsExactlyInAnyOrder("stuck", "waiting", "ahead 1", "ahead 2")
                 .containsSubsequence("stuck", "waiting")
                 .containsSubsequence("ahead 1", "ahead 2");
         append("box-2", "new");
-        assertThat(consume()).containsExactly("new");
+        assertThat(consume("packing", "box-*")).containsExactly("new");
     }
 
-    private List<String> consume() throws IOException {
+    @Test
+    void shouldKeepTheAgeOfAnArchive() throws IOException {
+        assumeTrue(release.hasGuardsAndLists(), "the release's archives have no age");
+        new RecordedData(release).copy("guarded", folder.resolve("guarded"));
+        append("notes", "behind the guarded archive");
+
+        run("backup guarded/").output();
+
+        assertThat(run("prune guarded/ --keep 6y --yes").output(1)).contains("7 years");
+        run("prune guarded/ --keep 7y --dry-run").output();
+    }
+
+    @Test
+    void shouldReadTheRecordOfATrim() {
+        assumeTrue(release.hasGuardsAndLists(), "the release records no trims");
+
+        assertThat(run("read log:trims").output()).contains("{\"from\":0,\"before\":4}");
+    }
+
+    /** Each message says what the release has done with its entry. So "dismissed" is never delivered. */
+    @Test
+    void shouldFollowTheListsOfAPosition() throws IOException {
+        assumeTrue(release.hasGuardsAndLists(), "the release's positions have no lists");
+        assertThat(run("read consumer:mailing --last 1").output())
+                .contains("\"aside\":[", "\"closed\":[", "\"retryOnly\":[");
+
+        assertThat(consume("mailing", "letter-*")).containsExactlyInAnyOrder("retried", "unread 1", "unread 2");
+
+        run("consumers retry mailing").output();
+        assertThat(consume("mailing", "letter-*")).containsExactlyInAnyOrder("failed", "set aside");
+    }
+
+    private List<String> consume(String name, String streams) throws IOException {
         Path handled = Files.createTempFile(folder, "handled", ".txt");
         Program.jar(
                         "consume",
-                        "packing",
-                        "box-*",
+                        name,
+                        streams,
                         "--parallel",
                         "4",
                         "--until-end",
