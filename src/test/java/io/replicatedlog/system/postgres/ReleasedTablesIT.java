@@ -1,0 +1,158 @@
+package io.replicatedlog.system.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.Gate;
+import io.replicatedlog.released.RecordedData;
+import io.replicatedlog.released.Release;
+import io.replicatedlog.released.ReleasedList;
+import io.replicatedlog.system.fixture.DatabaseCommands;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.Postgres.Db;
+import io.replicatedlog.system.fixture.SideBySide;
+import jakarta.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The jar continues the outbox and the mirror of a release; {@code src/test/released/README.md} describes their rows. */
+@Gate
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+@SideBySide
+@TestInstance(Lifecycle.PER_CLASS)
+@ParameterizedClass
+@EnumSource(value = Release.class, from = "WITH_TABLES")
+class ReleasedTablesIT {
+
+    /** The recorded rows grow older, so the default age would delete them. */
+    private static final String OUTBOX = "outbox shop --keep 99y";
+
+    private static final String MIRROR = "mirror invoices invoice-*";
+
+    @Parameter
+    private Release release;
+
+    private Postgres postgres;
+    private LibertyNode node;
+
+    @BeforeParameterizedClassInvocation(injectArguments = false)
+    void start() throws IOException {
+        postgres = new Postgres();
+        RecordedData data = new RecordedData(release);
+        node = LibertyCluster.node("tables-" + release, "updated", Map.of());
+        node.advertise(data.url(RecordedData.ALONE));
+        data.copy(RecordedData.ALONE, node.data());
+        node.launch().awaitReady();
+    }
+
+    @AfterParameterizedClassInvocation(injectArguments = false)
+    void stop() {
+        if (postgres != null) {
+            postgres.close();
+        }
+        if (node != null) {
+            node.close();
+        }
+    }
+
+    @Test
+    void shouldContinueTheOutboxAndTheMirrorExactlyOnce() {
+        Db shop = load("outbox.sql");
+        Db reports = load("mirror.sql");
+        assertThat(shop.sql("SELECT message FROM outbox WHERE sent_at IS NULL")).contains("sent, not marked", "unsent");
+        assertThat(messages()).contains("sent, not marked", "to be erased").doesNotContain("unsent");
+        shop.sql(DatabaseCommands.insert("invoice-1 new"));
+        reports.sql("""
+                CREATE TABLE changes (change text);
+                CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$
+                BEGIN
+                    INSERT INTO changes VALUES (TG_OP || ' ' || coalesce(NEW.message, OLD.message));
+                    RETURN NULL;
+                END $$;
+                CREATE TRIGGER note AFTER INSERT OR UPDATE OR DELETE ON invoices FOR EACH ROW EXECUTE FUNCTION note()""");
+
+        runOnce(OUTBOX, shop);
+        runOnce(MIRROR, reports);
+
+        assertThat(messages())
+                .containsExactly(
+                        "{\"id\": \"e1\"}",
+                        "sent 日本語 🎈",
+                        "sent, not marked",
+                        "unsent",
+                        "behind an unsent erasure",
+                        "new");
+        assertThat(shop.sql("SELECT log_offset, stream, message FROM outbox WHERE NOT erases ORDER BY 1"))
+                .isEqualTo(rowsOfLog());
+        assertThat(shop.one("SELECT unsent, refused, lost FROM outbox_status")).isEqualTo("0|0|0");
+        assertThat(reports.sql("SELECT log_offset, stream, coalesce(message, data::text) FROM invoices ORDER BY 1"))
+                .isEqualTo(rowsOfLog());
+        assertThat(reports.sql("SELECT change FROM changes"))
+                .containsExactlyInAnyOrder(
+                        "INSERT sent, not marked",
+                        "DELETE erased in the log",
+                        "INSERT unsent",
+                        "DELETE to be erased",
+                        "INSERT behind an unsent erasure",
+                        "INSERT new");
+    }
+
+    @Test
+    void shouldCreateAllThatTheTablesOfTheReleasesHad() throws IOException {
+        ReleasedList.assertStillThereSince(release, "outbox-tables.txt", createdBy("outbox fresh"));
+        ReleasedList.assertStillThereSince(release, "mirror-tables.txt", createdBy(MIRROR + " --consumer fresh"));
+    }
+
+    private List<String> createdBy(String command) throws IOException {
+        Db db = postgres.newDatabase();
+        runOnce(command + " --create", db);
+        return db.sql(Files.readString(Path.of("src/test/released/tools/tables.sql")));
+    }
+
+    private Db load(String dump) {
+        Db db = postgres.newDatabase();
+        String file = release.file("data").resolve(dump).toString();
+        postgres.client("psql", "-X", "--single-transaction", "--set=ON_ERROR_STOP=1", "-f", file, db.url())
+                .output();
+        return db;
+    }
+
+    private void runOnce(String command, Db db) {
+        try (DatabaseCommands commands = new DatabaseCommands(node.url())) {
+            commands.of(command + " --once --database " + db.url()).output();
+        }
+    }
+
+    private List<String> messages() {
+        return invoices().stream().map(entry -> entry.getString("message")).toList();
+    }
+
+    private List<String> rowsOfLog() {
+        return invoices().stream()
+                .map(entry ->
+                        entry.getInt("offset") + "|" + entry.getString("stream") + "|" + entry.getString("message"))
+                .toList();
+    }
+
+    private List<JsonObject> invoices() {
+        return node.client()
+                .get("/api/v1/entries?prefix=invoice-&level=linearizable")
+                .json()
+                .getJsonArray("entries")
+                .getValuesAs(JsonObject.class);
+    }
+}
