@@ -1,10 +1,10 @@
 package io.replicatedlog.http;
 
-import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonReaderFactory;
+import jakarta.json.spi.JsonProvider;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 import java.io.StringReader;
@@ -29,7 +29,10 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     private static final int RETRY_AFTER_S = 1;
 
-    private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
+    /** Each method of {@code Json} would search the class path for it. */
+    private static final JsonProvider JSON = JsonProvider.provider();
+
+    private static final JsonReaderFactory READERS = JSON.createReaderFactory(Map.of());
 
     /** The outcome for the messages of the request; {@code NO} only if that is certain. */
     public enum Appended {
@@ -88,18 +91,18 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
     }
 
     public Problem with(String name, long value) {
-        return withMembers(Json.createObjectBuilder(members).add(name, value).build());
+        return withMembers(JSON.createObjectBuilder(members).add(name, value).build());
     }
 
     /** Adds a member. */
     public Problem with(String name, String value) {
-        return withMembers(Json.createObjectBuilder(members).add(name, value).build());
+        return withMembers(JSON.createObjectBuilder(members).add(name, value).build());
     }
 
     /** Adds these members. */
     public Problem with(JsonObject more) {
-        return withMembers(Json.createObjectBuilder(members)
-                .addAll(Json.createObjectBuilder(more))
+        return withMembers(JSON.createObjectBuilder(members)
+                .addAll(JSON.createObjectBuilder(more))
                 .build());
     }
 
@@ -132,13 +135,13 @@ public record Problem(ProblemType type, int status, String detail, Appended appe
 
     /** The document as JSON text, for callers outside of JAX-RS. */
     public String document() {
-        return Json.createObjectBuilder()
+        return JSON.createObjectBuilder()
                 .add("type", type.uri())
                 .add("title", type.title())
                 .add("status", status)
                 .add("detail", detail)
                 .add("appended", appended.name().toLowerCase(Locale.ROOT))
-                .addAll(Json.createObjectBuilder(members))
+                .addAll(JSON.createObjectBuilder(members))
                 .build()
                 .toString();
     }

@@ -11,11 +11,11 @@ import io.replicatedlog.log.Records;
 import java.net.URI;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.LongStream;
 
 /**
  * One replication request of the primary to a secondary: the primary's identity and position, the epoch of the
@@ -167,10 +167,8 @@ public record Batch(
             }
             byte[] list = new byte[listLength];
             in.get(url).get(list);
-            boolean isNegative = LongStream.concat(
-                            LongStream.of(previousEpoch, committed, start, end, logStart, first),
-                            acknowledged.values().stream().mapToLong(Long::longValue))
-                    .anyMatch(number -> number < 0);
+            boolean isNegative = (previousEpoch | committed | start | end | logStart | first) < 0
+                    || holders > 0 && Collections.min(acknowledged.values()) < 0;
             if (currentEpoch.number() < 1 || isNegative || start > end) {
                 throw new CorruptRecordException(
                         "invalid batch: a negative number, an epoch below 1, or an epoch start beyond the log's end");
@@ -191,7 +189,7 @@ public record Batch(
             }
             URI primary = URI.create(new String(url, UTF_8));
             if (primary.getHost() == null
-                    || !String.valueOf(primary.getScheme()).matches("https?")) {
+                    || !"http".equals(primary.getScheme()) && !"https".equals(primary.getScheme())) {
                 throw new CorruptRecordException("invalid primary URL in batch");
             }
             Optional<Members> members =

@@ -6,13 +6,13 @@ import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.identity.Vote;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
-import jakarta.json.Json;
 import jakarta.json.JsonException;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonReader;
 import jakarta.json.JsonString;
+import jakarta.json.spi.JsonProvider;
 import java.io.ByteArrayInputStream;
 import java.net.URI;
 import java.util.HashMap;
@@ -31,6 +31,9 @@ public final class WireJson {
     public static final String PROBLEM = "urn:replicated-log:problem:";
 
     private static final String MISMATCH = PROBLEM + "mismatch";
+
+    /** Each method of {@code Json} would search the class path for it. */
+    private static final JsonProvider JSON = JsonProvider.provider();
 
     private WireJson() {}
 
@@ -57,7 +60,7 @@ public final class WireJson {
     }
 
     public static JsonObject write(LogPosition position) {
-        JsonObjectBuilder json = Json.createObjectBuilder()
+        JsonObjectBuilder json = JSON.createObjectBuilder()
                 .add("node", position.node().toString())
                 .add("promised", position.votedEpoch());
         position.currentEpoch().ifPresent(currentEpoch -> add(json, currentEpoch));
@@ -84,9 +87,9 @@ public final class WireJson {
     }
 
     private static JsonObject write(Holdings known) {
-        JsonObjectBuilder ends = Json.createObjectBuilder();
+        JsonObjectBuilder ends = JSON.createObjectBuilder();
         known.ends().forEach((node, end) -> ends.add(node.toString(), end));
-        JsonObjectBuilder json = Json.createObjectBuilder();
+        JsonObjectBuilder json = JSON.createObjectBuilder();
         add(json, known.currentEpoch());
         return json.add("start", known.start()).add("ends", ends).build();
     }
@@ -100,7 +103,7 @@ public final class WireJson {
     }
 
     public static JsonObject write(VoteRequest request) {
-        JsonObjectBuilder json = Json.createObjectBuilder()
+        JsonObjectBuilder json = JSON.createObjectBuilder()
                 .add("epoch", request.vote().epoch())
                 .add("candidate", request.vote().candidate().toString())
                 .add("url", request.url().toString());
@@ -125,7 +128,7 @@ public final class WireJson {
     }
 
     public static JsonObject write(PreVoteRequest request) {
-        JsonObjectBuilder json = Json.createObjectBuilder()
+        JsonObjectBuilder json = JSON.createObjectBuilder()
                 .add("candidate", request.candidate().toString())
                 .add("url", request.url().toString())
                 .add("matched", request.matched())
@@ -150,7 +153,7 @@ public final class WireJson {
     }
 
     private static <T> T read(byte[] body, String what, Function<JsonObject, T> read) {
-        try (JsonReader reader = Json.createReader(new ByteArrayInputStream(body))) {
+        try (JsonReader reader = JSON.createReader(new ByteArrayInputStream(body))) {
             return read.apply(reader.readObject());
         } catch (JsonException | IllegalArgumentException | IllegalStateException e) {
             throw bad("the body is not " + what);
@@ -158,7 +161,7 @@ public final class WireJson {
     }
 
     public static JsonObject write(Epoch currentEpoch) {
-        JsonObjectBuilder json = Json.createObjectBuilder();
+        JsonObjectBuilder json = JSON.createObjectBuilder();
         add(json, currentEpoch);
         return json.build();
     }
@@ -169,7 +172,7 @@ public final class WireJson {
     }
 
     public static JsonObject write(ReadIndex index) {
-        JsonObjectBuilder json = Json.createObjectBuilder();
+        JsonObjectBuilder json = JSON.createObjectBuilder();
         add(json, index.currentEpoch());
         return json.add("committed", index.offset()).build();
     }
@@ -182,7 +185,7 @@ public final class WireJson {
     /** The additional members of the problem document of a refusal. */
     public static JsonObject write(ReplicationRefusedException refused) {
         JsonObjectBuilder json =
-                Json.createObjectBuilder().add("end", refused.end()).add("promised", refused.epoch());
+                JSON.createObjectBuilder().add("end", refused.end()).add("promised", refused.epoch());
         refused.currentEpoch().ifPresent(currentEpoch -> add(json, currentEpoch));
         refused.members().ifPresent(members -> json.add("members", members.text()));
         return json.build();
@@ -190,7 +193,7 @@ public final class WireJson {
 
     /** The additional members of the problem document of a mismatch. */
     public static JsonObject write(MismatchException differs) {
-        return Json.createObjectBuilder()
+        return JSON.createObjectBuilder()
                 .add("end", differs.end())
                 .add("lastEpoch", differs.epoch())
                 .build();

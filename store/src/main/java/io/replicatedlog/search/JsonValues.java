@@ -77,9 +77,7 @@ final class JsonValues {
                     path.setLength(enclosing.element());
                     path.append(parser.getString()).append('.');
                 }
-                case VALUE_STRING, VALUE_NUMBER -> add(paths, path, parser.getString(), found);
-                case VALUE_TRUE, VALUE_FALSE ->
-                    add(paths, path, String.valueOf(event == JsonParser.Event.VALUE_TRUE), found);
+                case VALUE_STRING, VALUE_NUMBER, VALUE_TRUE, VALUE_FALSE -> add(paths, path, parser, event, found);
                 case VALUE_NULL -> {}
             }
             if (enclosing.size() > MAX_DEPTH) {
@@ -89,7 +87,8 @@ final class JsonValues {
         return found;
     }
 
-    private static void add(List<String> paths, StringBuilder path, String text, List<Value> found) {
+    private static void add(
+            List<String> paths, StringBuilder path, JsonParser parser, JsonParser.Event value, List<Value> found) {
         for (int i = 0; i < paths.size(); i++) {
             int length = paths.get(i).length();
             if (path.length() > length
@@ -97,8 +96,16 @@ final class JsonValues {
                     && paths.get(i).equals(path.substring(0, length))) {
                 // Only the beginning of a long name, or each value of an array would copy all of it.
                 int end = Math.min(path.length() - 1, length + MAX_MEMBER_CHARS);
-                found.add(new Value(i, end > length ? path.substring(length + 1, end) : "", text));
+                found.add(new Value(i, end > length ? path.substring(length + 1, end) : "", text(parser, value)));
             }
         }
+    }
+
+    private static String text(JsonParser parser, JsonParser.Event value) {
+        return switch (value) {
+            case VALUE_TRUE -> "true";
+            case VALUE_FALSE -> "false";
+            default -> parser.getString();
+        };
     }
 }
