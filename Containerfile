@@ -46,14 +46,11 @@ COPY --from=build --chown=1001:0 /build/clients/java/target/classes/io/ /opt/rep
 COPY --from=build --chown=1001:0 /build/clients/postgres/target/classes/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/clients/cli/target/classes/io/replicatedlog/cli/ /opt/replicated-log/io/replicatedlog/cli/
 COPY --from=build --chown=1001:0 /build/clients/cli/target/lib/ /opt/replicated-log/lib/
-COPY container/ scripts/warm-caches /usr/local/bin/
+COPY container/ /usr/local/bin/
 
 USER 1001
-# Starts the server once, with its log in memory: every container starts with its workarea. The archive of classes stays behind,
-# because nodes run with the server's agent. An image without caches only starts more slowly.
-RUN if warm-caches /opt/ol/wlp /opt/ol/caches 8080; then \
-      cd /opt/ol/caches && rm -f classes.jsa jvm-arguments checksum && chmod -R g=u . ; \
-    fi
+# Starts the server once, for the caches with which every container starts. An image without them only starts more slowly.
+RUN java -XX:+UseSerialGC -cp /opt/replicated-log io.replicatedlog.cli.node.CacheBuild /opt/ol/wlp || echo "The image has no caches"
 
 # What runs is what was built: files are not watched.
 ENV UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPLICATEDLOG_DATA_DIRECTORY=/data \

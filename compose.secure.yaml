@@ -20,7 +20,6 @@ x-node: &node
     start_period: 60s
   environment:   # from the caller's environment; all other settings are in each node's node.env
     JVM_ARGS:
-    REPLICATEDLOG_WARM_UP:
     REPLICATEDLOG_KEEP:
     REPLICATEDLOG_PROTECT:
     REPLICATEDLOG_CREATE_LOG:

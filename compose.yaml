@@ -45,7 +45,6 @@ x-settings: &settings
   OTEL_TRACES_SAMPLER:
   OTEL_TRACES_SAMPLER_ARG:
   CORS_ALLOWED_ORIGINS:
-  REPLICATEDLOG_WARM_UP:
   JVM_ARGS:
   VARIABLE_SOURCE_DIRS: /run/secrets   # where the server finds the secret
 

@@ -297,6 +297,8 @@
                  mention and do not ship. -->
             <arg>-Xlint:all,-processing,-classfile</arg>
             <arg>-Werror</arg>
+            <!-- Otherwise Java generates classes at the first use of each concatenation, also in the middle of a first fail-over. -->
+            <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>
         <executions>
@@ -378,11 +380,11 @@
       <id>gate</id>
       <properties>
         <unit.groups>!exhaustive | gate</unit.groups>
-        <integration.groups>gate</integration.groups>
+        <integration.groups>gate | !(alone | outside-programs)</integration.groups>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
         <integration.forks>1</integration.forks>
-        <integration.options>-XX:TieredStopAtLevel=1</integration.options>
+        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.onlyLast=true</integration.options>
       </properties>
     </profile>
     <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->

@@ -105,7 +105,7 @@
     TracedAppends | TracedAppendsTest | Tracing | TracingIT | Transport | TrimIT | TrimResource | TrimmedException | Truncation |
     TruncationTest | TutorialIT | UnaskedPeer | UnavailableException | UnreadParameters | UntrimmedLog | VirtualTime | Vote | VoteRequest |
     VoteSummary | VoteSummaryTest | VoteTally | VoteTallyCombinationsTest | VoteTallyRecoveryTest | VoteTallyTest | Voters |
-    WaitingClients | WaitingReaders | WaitingReadersTest | WakeableTask | WakeableTaskTest | WarmCaches | WarmUp | WatchedDisk | Window |
+    WaitingClients | WaitingReaders | WaitingReadersTest | WakeableTask | WakeableTaskTest | WatchedDisk | Window |
     Wire | WireJson | WireJsonTest | WiringIT | WriteConcern | WriteQuorum | WriteQuorumTest | Wrk | WrongClusterIT |
     WrongConfigurationTest | module-info | package-info
     )\.java</exclude-pattern>

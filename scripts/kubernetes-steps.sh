@@ -127,7 +127,7 @@ components: [../../components/backup, ../../components/token-keys]
 images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: $2}]
 replicas: [{name: replicated-log, count: $1}]
 configMapGenerator:
-  - {name: replicated-log, behavior: merge, literals: ["REPLICATEDLOG_NODES=$urls", REPLICATEDLOG_WARM_UP=off]}
+  - {name: replicated-log, behavior: merge, literals: ["REPLICATEDLOG_NODES=$urls"]}
 patches:
   - patch: |
       apiVersion: apps/v1
@@ -301,7 +301,6 @@ patches:
     patch: |
       - {op: replace, path: /spec/minReadySeconds, value: 2}
       - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: JVM_ARGS, value: "-XX:TieredStopAtLevel=1"}}
-      - {op: add, path: /spec/template/spec/containers/0/env/-, value: {name: REPLICATEDLOG_WARM_UP, value: "off"}}
 END
   kubectl apply -k "kube/overlays/lab-$1"
   rolled_out

@@ -8,7 +8,6 @@ cluster=${CLUSTER_DIRECTORY:-$project/target/cluster}
 case $cluster in /*) ;; *) cluster=$PWD/$cluster ;; esac
 runtime=$project/target/liberty/wlp
 war=$runtime/usr/servers/replicated-log/apps/replicated-log.war
-caches=$project/target/liberty/caches # of a server that has run once
 
 die() { echo "${0##*/}: $*" >&2; exit 1; }
 # Refuses an invalid command line.

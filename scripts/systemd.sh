@@ -87,7 +87,7 @@ step_start() {
   on admin "$(block production 'init prod')"
   for node in "${nodes[@]}"; do
     on admin "tar -C prod -c $node" | on "$node" 'tar -x'
-    on "$node" "printf '%s\n' REPLICATEDLOG_WARM_UP=off JVM_ARGS=-XX:TieredStopAtLevel=1 >/etc/replicated-log.env"
+    on "$node" "printf '%s\n' JVM_ARGS=-XX:TieredStopAtLevel=1 >/etc/replicated-log.env"
     on "$node" "$(block production 'cp -rT n1' | sed "s/-rT n1/-rT $node/")"
   done
   block production 'export REPLICATEDLOG_URL' | on admin 'cat >variables'
@@ -225,7 +225,7 @@ step_restore() {
 step_second() {
   local node
   for node in "${nodes[@]}"; do
-    on "$node" "$(block deployment 'replicated-log@bulk' | sed "s#^\(.*ADVERTISED_URL=https://\)n1.*#\1$node:8444\nREPLICATEDLOG_WARM_UP=off#")"
+    on "$node" "$(block deployment 'replicated-log@bulk' | sed "s#^\(.*ADVERTISED_URL=https://\)n1.*#\1$node:8444#")"
   done
   await on admin 'replicated-log status --url https://n2:8444'
   on admin 'echo bulky | replicated-log append order-18 -w 3 --url https://n2:8444; [ "$(replicated-log read order-18 --url https://n3:8444)" = bulky ]'

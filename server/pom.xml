@@ -533,9 +533,9 @@
                       <arg value="--archive=${work}/minified.tar"/>
                     </exec>
                     <untar src="${work}/minified.tar" dest="${work}/minified">
-                      <patternset includes="wlp/**" excludes="wlp/usr/**"/>
+                      <patternset includes="wlp/**" excludes="wlp/usr/** wlp/caches.zip"/>
                     </untar>
-                    <zip destfile="${work}/libraries.zip" compress="false">
+                    <zip destfile="${work}/libraries.zip">
                       <zipgroupfileset dir="${commands}/lib"/>
                     </zip>
                     <!-- Several libraries have a file of each of these names. -->
@@ -562,7 +562,12 @@
                         <name name="META-INF/NOTICE.md"/>
                       </restrict>
                     </concat>
-                    <jar destfile="${jar}" duplicate="preserve">
+                    <!-- These are compressed already. A second compression would slow each first start. -->
+                    <zip destfile="${work}/archives.zip" compress="false">
+                      <fileset dir="${work}/minified" includes="**/*.jar"/>
+                      <zipfileset file="${project.build.directory}/${project.build.finalName}.war" prefix="${server}/apps"/>
+                    </zip>
+                    <jar destfile="${jar}" duplicate="preserve" keepcompression="true">
                       <manifest>
                         <attribute name="Main-Class" value="io.replicatedlog.cli.Main"/>
                       </manifest>
@@ -574,11 +579,17 @@
                       <!-- A library's signature does not hold in another jar. -->
                       <zipfileset src="${work}/libraries.zip"
                                   excludes="**/module-info.class META-INF/*.md META-INF/MANIFEST.MF META-INF/versions/** META-INF/services/java.security.Provider META-INF/*.SF META-INF/*.RSA META-INF/*.DSA"/>
-                      <fileset dir="${work}/minified" defaultexcludes="false"/>
+                      <fileset dir="${work}/minified" defaultexcludes="false" excludes="**/*.jar"/>
                       <zipfileset dir="${source.folder}/main/liberty/config" prefix="${server}"/>
                       <zipfileset dir="${source.folder}/main/runnable" prefix="${server}/configDropins/overrides"/>
-                      <zipfileset file="${project.build.directory}/${project.build.finalName}.war" prefix="${server}/apps"/>
+                      <zipfileset src="${work}/archives.zip"/>
                     </jar>
+                    <exec executable="${java.home}/bin/java" failonerror="true">
+                      <arg line="-XX:TieredStopAtLevel=1 -cp"/>
+                      <arg path="${commands}/classes:../store/target/classes"/>
+                      <arg value="io.replicatedlog.cli.node.CacheBuild"/>
+                      <arg value="${jar}"/>
+                    </exec>
                     <delete dir="${work}"/>
                   </target>
                 </configuration>

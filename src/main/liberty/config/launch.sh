@@ -61,12 +61,17 @@ fi
   done | paste -s -d : -
 )
 
+# Only dev mode, whose application is a list of files, needs the server to watch for changes.
+[ -e "$SERVER_CONFIG_DIR/apps/replicated-log.war.xml" ] || export UPDATE_TRIGGER="${UPDATE_TRIGGER:-disabled}"
+
+# The server's agent inspects each class that is loaded, and no node needs it. The server's script has read this variable already.
+# shellcheck disable=SC2034
+[ -z "${WLP_SKIP_BOOTSTRAP_AGENT-1}" ] || JAVA_AGENT_QUOTED=
+
 # The JDK's own security file wins over -Dsun.net.inetaddr.negative.ttl, and jvm.options cannot name a file beside itself.
 # The server's script expands the variable.
 JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
-
-# The code that compiler.directives lists is busy only during the start. Optimizing it would take processor time from the start.
-JVM_ARGS="-XX:+UnlockDiagnosticVMOptions -XX:CompilerDirectivesFile=\"\$SERVER_CONFIG_DIR/compiler.directives\" $JVM_ARGS"
+JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
 
 # Libraries of the server change the case of names by the rules of the language: in Turkish they find no variable with an I.
 # The last option counts, and Java reads _JAVA_OPTIONS after all others.

@@ -16,6 +16,8 @@
     <feature>mpMetrics-5.1</feature>
     <feature>mpOpenAPI</feature>
     <feature>mpRestClient</feature>
+    <!-- mpMetrics loads it anyway. Named here, it lets nodes with and without TLS start from the same caches. -->
+    <feature>transportSecurity-1.0</feature>
   </featureManager>
 
   <!-- An environment variable of the same name wins over each default. -->
@@ -66,7 +68,7 @@
   <!-- Numbers of the server and the Java process, open to whoever may ask for its health. Counting every request and every
        session would cost time, and the application counts its own. -->
   <mpMetrics authentication="false"/>
-  <monitor filter="JVM,ThreadPool"/>
+  <monitor filter="JVM"/>
 
   <!-- mpMetrics starts the platform's security service, which creates keys for its cookies and needs a password for them. The node
        checks tokens itself, so these keys protect nothing. -->
@@ -80,8 +82,7 @@
   <!-- No proxy in front is trusted to say who the client is. -->
   <httpDispatcher enableWelcomePage="false" trustedHeaderOrigin="none" trustedSensitiveHeaderOrigin="none"/>
 
-  <!-- Development mode needs the files to be watched. Whatever runs nodes in earnest sets "disabled": what runs is then
-       what was started. -->
+  <!-- launch.sh sets "disabled", except in dev mode. -->
   <variable name="UPDATE_TRIGGER" defaultValue="polled"/>
   <config updateTrigger="${UPDATE_TRIGGER}"/>
   <applicationMonitor updateTrigger="${UPDATE_TRIGGER}" dropinsEnabled="false"/>

@@ -1,10 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <server description="Included where the environment says TLS=on">
 
-  <featureManager>
-    <feature>transportSecurity-1.0</feature>
-  </featureManager>
-
   <variable name="replicatedlog.tls" value="on"/>
 
   <!-- PKCS12 files. With PEM files, launch.sh sets the last three variables. -->

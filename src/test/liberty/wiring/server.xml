@@ -32,5 +32,4 @@
   <variable name="replicatedlog.storage" value="memory"/>
   <variable name="replicatedlog.recovery-answers" value="0"/>
   <variable name="HEALTHCHECK_PERIOD_MILLISECOND" value="4500"/>
-  <variable name="replicatedlog.warm-up" value="off"/>
 </server>

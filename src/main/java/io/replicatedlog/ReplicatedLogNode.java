@@ -15,7 +15,6 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Log;
-import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendDeadlines;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.Backoff;
@@ -42,7 +41,6 @@ import io.replicatedlog.retention.Retention;
 import io.replicatedlog.retention.TrimRequests;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
-import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeConfig.Failover;
@@ -59,12 +57,10 @@ import io.replicatedlog.time.Scheduler;
 import io.replicatedlog.tracing.Tracing;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * One node of the replicated log. Builds its parts and connects them:
@@ -81,9 +77,6 @@ import java.util.stream.Stream;
  * server brings those of the platform, the simulation its own.
  */
 public final class ReplicatedLogNode {
-
-    /** The log size of a single node in memory. */
-    private static final long ALONE_LOG_BYTES = 16 << 20;
 
     private final Storage storage;
     private final Replica replica;
@@ -171,19 +164,6 @@ public final class ReplicatedLogNode {
 
     /** Creates the connections to other nodes. */
     public interface Connections {
-
-        /** Of a node that is alone. */
-        Connections NONE = new Connections() {
-            @Override
-            public Peer peer(Member member) {
-                throw new IllegalStateException("There is no other node");
-            }
-
-            @Override
-            public Heartbeats.Probe heartbeat(Member member) {
-                throw new IllegalStateException("There is no other node");
-            }
-        };
 
         /** The client for calls to a member. */
         Peer peer(Member member);
@@ -311,26 +291,6 @@ public final class ReplicatedLogNode {
                 ? Optional.empty()
                 : Optional.of(new Retention(
                         log, primaryLog, kept, minimumAge, storage.note(Retention.NOTE), runtime.clock()));
-    }
-
-    /** A node that leads a new log in memory, and calls no other. It logs nothing. */
-    public static ReplicatedLogNode alone(
-            NodeConfig config, Executor executor, Scheduler scheduler, Clock clock, RandomGenerator random) {
-        ReadOnlyMode readOnlyMode = new ReadOnlyMode();
-        Stream.of(ReadOnlyMode.Cause.values()).forEach(readOnlyMode::leave);
-        Supplier<UUID> ids = () -> new UUID(random.nextLong(), random.nextLong());
-        ReplicatedLogNode node = new ReplicatedLogNode(
-                config,
-                new Liveness(),
-                readOnlyMode,
-                signals -> Storage.inMemory(ALONE_LOG_BYTES, ids.get(), signals),
-                Connections.NONE,
-                new Runtime(
-                        new Threads(executor, executor, executor, executor), scheduler, clock, random, ids, 0, 0, 0),
-                Tracing.none(),
-                new Listener() {});
-        node.replication().reset(ids.get(), Members.of(List.of(config.url())));
-        return node;
     }
 
     private NamedStreams newStreams(Stores stores) {
@@ -513,19 +473,6 @@ public final class ReplicatedLogNode {
     /** Repeats a task that may take longer than its period. Its runs do not overlap. */
     private void repeatOnDisk(long periodMs, Runnable task) {
         runtime.scheduler().every(periodMs, new WakeableTask(runtime.threads().disk(), task)::wake);
-    }
-
-    /**
-     * Makes one append through the {@link #intake}, for the warm-up. The answer waits until enough nodes hold them:
-     * {@link GroupCommit} forces them on this node, {@link SecondaryReplicator} sends them to the others, and both report
-     * to {@link PrimaryLog}, which completes the outcome.
-     *
-     * @param timeoutMs the longest wait in milliseconds, limited by the node's own maximum; empty for that maximum
-     * @return as {@link PrimaryLog#append}
-     * @throws RequestRefusedException if the log is read-only, and as {@link PrimaryLog#append}; nothing was stored
-     */
-    public Append.Accepted append(Append append, OptionalInt timeoutMs) {
-        return intake.append(append, timeoutMs);
     }
 
     /** The way of every client's request into the log. */

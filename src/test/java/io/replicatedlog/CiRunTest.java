@@ -83,7 +83,7 @@ class CiRunTest {
                 .contains(".ci/clients test", "stage nodes")
                 .doesNotContain(".ci/clients lint", "stage containers");
         assertThat(output).contains("failed    units", "failed    nodes", " s  containers");
-        assertThat(String.join("\n", calls())).contains("promtool", "-Dintegration.forks=2", "-Dtest=MutantTest");
+        assertThat(String.join("\n", calls())).contains("promtool", "-Dintegration.groups=!alone", "-Dtest=MutantTest");
         assertThat(calls()).contains("containers ");
     }
 
@@ -101,7 +101,7 @@ class CiRunTest {
     void shouldStopTheGateAtAFailure() throws IOException {
         run("^mvn", "nodes").output(1);
 
-        assertThat(calls()).last().asString().startsWith("mvn").contains("!side-by-side");
+        assertThat(calls()).last().asString().startsWith("mvn").contains("alone & gate");
     }
 
     @ParameterizedTest

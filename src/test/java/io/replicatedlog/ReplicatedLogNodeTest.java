@@ -109,7 +109,8 @@ class ReplicatedLogNodeTest {
     }
 
     private CompletableFuture<Outcome> append(String message, int w, OptionalInt timeoutMs) {
-        return node.append(Append.of(List.of(message.getBytes(UTF_8)), new WriteQuorum(w)), timeoutMs)
+        return node.intake()
+                .append(Append.of(List.of(message.getBytes(UTF_8)), new WriteQuorum(w)), timeoutMs)
                 .outcome()
                 .toCompletableFuture();
     }

@@ -10,6 +10,7 @@ import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.NodeUrl;
 import io.replicatedlog.settings.Settings;
+import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -42,6 +43,9 @@ public class NodeStartup {
 
     @Inject
     private NodeStop stop;
+
+    @Inject
+    private NodeThreads threads;
 
     void start(@Observes @Priority(LIBRARY_BEFORE) Startup startup) {
         try {
@@ -77,6 +81,7 @@ public class NodeStartup {
         FileLimit.warning(config.bounds().maxConnections()).ifPresent(LOG::warning);
         replication.start();
         stop.register();
+        IdleHeap.watch(threads, Runtime.getRuntime()::totalMemory);
     }
 
     /**

@@ -26,7 +26,6 @@ import java.util.OptionalInt;
  * @param recoveryAnswers how many votes of other nodes suffice to become primary, if an operator has set a number
  * @param access TLS and authentication
  * @param usesChannels whether small batches may travel in long calls between nodes
- * @param warmsUp whether this node sends requests to itself once it is ready
  * @param testingApi whether {@code /api/test} exists
  * @param keepsInvalidEvents whether ingest stores broken and oversized events, unless a request says otherwise
  * @param bounds the limits of what is stored, sent and accepted
@@ -47,7 +46,6 @@ public record NodeConfig(
         OptionalInt recoveryAnswers,
         Access access,
         boolean usesChannels,
-        boolean warmsUp,
         boolean testingApi,
         boolean keepsInvalidEvents,
         Bounds bounds) {

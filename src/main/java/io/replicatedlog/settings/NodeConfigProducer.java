@@ -26,6 +26,7 @@ public class NodeConfigProducer {
                 Runtime.getRuntime().maxMemory(),
                 NodeConfigProducer::isThere);
         NodeConfig read = reader.read();
+        reader.obsolete().forEach(LOG::info);
         MisspelledSettings.warnings(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
         read.storage().erase().rules().warnings().forEach(LOG::warning);
         return read;

@@ -94,7 +94,6 @@ public final class NodeConfigReader {
                 recoveryAnswers(most),
                 access,
                 isOn("replicatedlog.channels", true),
-                warmsUp(),
                 isTrue("replicatedlog.testing-api.enabled", false),
                 keepsInvalidEvents(),
                 bounds(electionTimeoutMs, storage));
@@ -431,11 +430,12 @@ public final class NodeConfigReader {
         }
     }
 
-    /** The default is "on" unless the server watches its files for changes, as it does in development. */
-    private boolean warmsUp() {
-        return isOn(
-                "replicatedlog.warm-up",
-                value("UPDATE_TRIGGER").filter("disabled"::equals).isPresent());
+    /** A line for each setting that is set, but has lost its meaning. */
+    public List<String> obsolete() {
+        return value("replicatedlog.warm-up").stream()
+                .map(any ->
+                        "replicatedlog.warm-up has no effect, and can be removed: a node sends no requests to itself")
+                .toList();
     }
 
     private boolean isOn(String property, boolean byDefault) {

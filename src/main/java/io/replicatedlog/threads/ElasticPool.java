@@ -13,11 +13,14 @@ import java.util.logging.Logger;
  * task by about a dozen looks. After 10 s without such a stall, the pool shrinks at the first look at which most of its
  * threads are idle. One look must be enough: a pause of the machine also doubles the pool, and a steady load would keep it large and slow.
  *
- * <p>Not thread-safe: one thread calls {@link #look} every {@value #LOOK_MS} ms.
+ * <p>Not thread-safe: one thread calls {@link #look}, as often as that method asks for.
  */
 final class ElasticPool {
 
     static final long LOOK_MS = 20;
+
+    /** The time between two looks at a pool of the normal size in which no task waits. */
+    static final long IDLE_LOOK_MS = 100;
 
     static final int CALM_LOOKS = (int) (10_000 / LOOK_MS);
 
@@ -50,13 +53,19 @@ final class ElasticPool {
         this.most = most;
     }
 
-    /** Never throws. */
-    void look() {
+    /**
+     * Never throws.
+     *
+     * @return the time until the next look, in milliseconds
+     */
+    long look() {
         try {
             ThreadPoolExecutor threads = pool.get();
             resize(threads, Math.max(few, Math.min(most, wanted(threads))));
+            return waited == null && threads.getCorePoolSize() == few ? IDLE_LOOK_MS : LOOK_MS;
         } catch (RuntimeException | Error e) { // an Error too: the system may have no free thread
             LOG.log(FINE, e, () -> "Cannot resize the threads for " + purpose + "; the next look tries again");
+            return LOOK_MS;
         }
     }
 

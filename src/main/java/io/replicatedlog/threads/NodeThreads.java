@@ -14,20 +14,20 @@ import jakarta.enterprise.concurrent.ManagedThreadFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * Owns all threads of a node; {@code docs/architecture.md} lists them. As an executor and scheduler it uses the server's
- * threads. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
+ * Owns all threads of a node; {@code docs/architecture.md} lists them. As an executor and scheduler it uses managed
+ * threads, which get their context once, and not for each task. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
  * callers need no handling for that. A scheduled task that throws is logged; a repeated task runs again at its next
  * time. Each pool, the server's too, grows while its threads are blocked: {@link ElasticPool}. Thread-safe.
  */
@@ -59,6 +59,7 @@ public class NodeThreads implements Executor, Scheduler {
      */
     private ScheduledThreadPoolExecutor timer;
 
+    private ThreadPoolExecutor tasks;
     private ThreadPoolExecutor answering;
     private ThreadPoolExecutor bodies;
     private ThreadPoolExecutor reading;
@@ -66,8 +67,7 @@ public class NodeThreads implements Executor, Scheduler {
     private RetryingExecutor threads;
     private RetryingExecutor answers;
 
-    /** Runs the tasks in place of the server's threads while the node stops. */
-    private ExecutorService replacement;
+    private Optional<Supplier<ThreadPoolExecutor>> serverPool;
 
     private volatile boolean isReplaced;
 
@@ -76,16 +76,12 @@ public class NodeThreads implements Executor, Scheduler {
         timer = new ScheduledThreadPoolExecutor(1, threadFactory);
         timer.setRemoveOnCancelPolicy(true);
         timer.prestartCoreThread();
-        replacement = Executors.newCachedThreadPool(threadFactory);
-        threads = neverRefusing(executor);
         int busy = 2 * Runtime.getRuntime().availableProcessors();
-        answering = new ThreadPoolExecutor(busy, busy, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        int few = Math.max(FEW, busy);
+        tasks = started(few);
+        threads = new RetryingExecutor(tasks, this::schedule);
+        answering = started(busy);
         answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
-        try {
-            answering.prestartAllCoreThreads();
-        } catch (OutOfMemoryError e) {
-            LOG.log(FINE, "The system has no free threads; later tasks start the missing ones", e);
-        }
         answers = new RetryingExecutor(answering, this::schedule);
         bodies = new ThreadPoolExecutor(0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
         reading = new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
@@ -95,9 +91,34 @@ public class NodeThreads implements Executor, Scheduler {
         List<ElasticPool> pools = new ArrayList<>();
         pools.add(new ElasticPool("answers", () -> answering, busy, MAX_THREADS));
         pools.add(new ElasticPool("readers", () -> reading, busy, MAX_THREADS));
-        ServerPool.behind(executor)
-                .ifPresent(server -> pools.add(new ElasticPool("requests", server, Math.max(FEW, busy), MAX_THREADS)));
-        timer.scheduleWithFixedDelay(() -> pools.forEach(ElasticPool::look), 0, ElasticPool.LOOK_MS, MILLISECONDS);
+        pools.add(new ElasticPool("tasks", () -> tasks, few, MAX_THREADS));
+        serverPool = ServerPool.behind(executor);
+        serverPool.ifPresent(server -> pools.add(new ElasticPool("requests", server, few, MAX_THREADS)));
+        schedule(0, () -> look(pools));
+    }
+
+    private ThreadPoolExecutor started(int size) {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(size, size, 0, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
+        try {
+            pool.prestartAllCoreThreads();
+        } catch (OutOfMemoryError e) {
+            LOG.log(FINE, "The system has no free threads; later tasks start the missing ones", e);
+        }
+        return pool;
+    }
+
+    private void look(List<ElasticPool> pools) {
+        long nextMs = Long.MAX_VALUE;
+        for (ElasticPool pool : pools) {
+            nextMs = Math.min(nextMs, pool.look());
+        }
+        schedule(nextMs, () -> look(pools));
+    }
+
+    /** The pool of the server's own threads; empty in an unknown version of the server. */
+    public Optional<Supplier<ThreadPoolExecutor>> serverPool() {
+        return serverPool;
     }
 
     @PreDestroy
@@ -105,13 +126,13 @@ public class NodeThreads implements Executor, Scheduler {
         bodies.shutdownNow();
         reading.shutdownNow().forEach(answers::execute); // the remaining tasks end their streams
         answering.shutdown();
-        replacement.shutdown();
+        tasks.shutdown();
         stopTimer();
     }
 
     /** An executor that repeats each task that the given one of the server refuses. */
     public RetryingExecutor neverRefusing(ManagedExecutorService server) {
-        return new RetryingExecutor(task -> (isReplaced ? replacement : server).execute(task), this::schedule);
+        return new RetryingExecutor(task -> (isReplaced ? tasks : server).execute(task), this::schedule);
     }
 
     /**

@@ -9,7 +9,6 @@ import static java.util.stream.Collectors.toSet;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.replicatedlog.WithoutTests;
-import io.replicatedlog.api.append.WarmUp;
 import io.replicatedlog.channel.ChannelClient;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.protocol.Batch;
@@ -102,7 +101,7 @@ final class Operations {
                 .withImportOption(new WithoutTests()).importPackages("io.replicatedlog").stream()
                         .filter(type -> type.isAnnotatedWith(Path.class) && !type.isInterface())
                         .map(JavaClass::reflect)
-                        .filter(resource -> Stream.of(TESTING_API, WarmUp.PATH, ChannelClient.PATH)
+                        .filter(resource -> Stream.of(TESTING_API, ChannelClient.PATH)
                                 .noneMatch(hidden -> path(resource).startsWith(hidden)))
                         .flatMap(Operations::of)
                         .toList();

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.opentelemetry.api.trace.SpanContext;
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.primary.Append;
 import io.replicatedlog.primary.AppendStreams;
 import io.replicatedlog.primary.WriteQuorum;
+import io.replicatedlog.protocol.Peer;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
@@ -71,7 +74,17 @@ abstract class LoneNode {
                 new Liveness(),
                 new ReadOnlyMode(),
                 signals -> open(config, signals),
-                ReplicatedLogNode.Connections.NONE,
+                new ReplicatedLogNode.Connections() {
+                    @Override
+                    public Peer peer(Member member) {
+                        throw new IllegalStateException("There is no other node");
+                    }
+
+                    @Override
+                    public Heartbeats.Probe heartbeat(Member member) {
+                        throw new IllegalStateException("There is no other node");
+                    }
+                },
                 new ReplicatedLogNode.Runtime(
                         new ReplicatedLogNode.Threads(later, later, later, Runnable::run),
                         time,
@@ -118,7 +131,8 @@ abstract class LoneNode {
                 SpanContext.getInvalid(),
                 "shop",
                 Entry.Kind.MESSAGE);
-        return finish(node.append(append, OptionalInt.empty()).outcome()).offset();
+        return finish(node.intake().append(append, OptionalInt.empty()).outcome())
+                .offset();
     }
 
     <T> T finish(CompletionStage<T> stage) {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.settings.NodeConfig;
@@ -42,7 +41,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The real REST client, inside a managed Liberty, with peers that misbehave. */
 @ExtendWith(ArquillianExtension.class)
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
-@Gate
 class PeerConnectionIT {
 
     private static final int TIMEOUT_MS = 500;

@@ -15,6 +15,7 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -51,19 +52,27 @@ class SettingsTest {
 
     @Test
     void shouldStillReadEveryPropertyOfANode() {
+        Set<String> withThoseOfTheServer =
+                found(OF_THE_SERVER, Stream.of(Path.of("src/main/liberty/config/server.xml")));
+        withThoseOfTheServer.addAll(propertiesOfANode());
+
+        ReleasedList.assertStillThere("node-properties.txt", withThoseOfTheServer);
+    }
+
+    private static Set<String> propertiesOfANode() {
         Set<String> read = new TreeSet<>();
         for (Map<String, String> configuration : CONFIGURATIONS) {
-            new NodeConfigReader(
-                            property -> {
-                                read.add(property);
-                                return Optional.ofNullable(configuration.get(property));
-                            },
-                            1 << 30,
-                            type -> configuration.containsKey("TLS") && type.contains(".ssl."))
-                    .read();
+            NodeConfigReader reader = new NodeConfigReader(
+                    property -> {
+                        read.add(property);
+                        return Optional.ofNullable(configuration.get(property));
+                    },
+                    1 << 30,
+                    type -> configuration.containsKey("TLS") && type.contains(".ssl."));
+            reader.read();
+            reader.obsolete();
         }
-
-        ReleasedList.assertStillThere("node-properties.txt", read);
+        return read;
     }
 
     @Test
@@ -109,10 +118,14 @@ class SettingsTest {
                         Stream.of("cluster", "lab", "compose.yaml", "compose.tls.yaml", "compose.playground.yaml")
                                 .map(Path::of),
                         files(Path.of("scripts")),
+                        Stream.of(Path.of("src/main/liberty/config/launch.sh")),
                         files(Path.of("container")))
                 .flatMap(some -> some);
         Set<String> variables = found(OF_A_SCRIPT, scripts);
         variables.removeAll(OF_BASH);
+        // The scripts pass their environment on to the node.
+        propertiesOfANode()
+                .forEach(name -> variables.add(name.toUpperCase(Locale.ROOT).replaceAll("\\W", "_")));
 
         ReleasedList.assertStillThere("script-variables.txt", variables);
     }

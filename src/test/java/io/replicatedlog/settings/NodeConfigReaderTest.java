@@ -60,14 +60,14 @@ class NodeConfigReaderTest {
     }
 
     @Test
-    void shouldWarmUpUnlessTheServerWatchesItsFiles() {
-        assertThat(read().warmsUp()).isFalse();
-        assertThat(read("UPDATE_TRIGGER", "polled").warmsUp()).isFalse();
-        assertThat(read("UPDATE_TRIGGER", "disabled").warmsUp()).isTrue();
-        assertThat(read("UPDATE_TRIGGER", "disabled", "replicatedlog.warm-up", "off")
-                        .warmsUp())
-                .isFalse();
-        assertThat(read("replicatedlog.warm-up", "on").warmsUp()).isTrue();
+    void shouldAcceptTheSettingOfTheWarmUpAndSayThatItHasNoEffect() {
+        assertThat(read("replicatedlog.warm-up", "on")).isEqualTo(read());
+        assertThat(new NodeConfigReader(name -> Optional.of("on"), 1 << 30, type -> false).obsolete())
+                .singleElement()
+                .asString()
+                .startsWith("replicatedlog.warm-up has no effect");
+        assertThat(new NodeConfigReader(name -> Optional.empty(), 1 << 30, type -> false).obsolete())
+                .isEmpty();
     }
 
     @Test

@@ -83,7 +83,7 @@ class WrongConfigurationTest {
     void shouldNotShowThePasswordOfAUrl(String url) {
         NodeConfigReader all = new NodeConfigReader(name -> Optional.empty(), 512 << 20, type -> false);
         all.read();
-        List<String> notRefused = List.of("replicatedlog.data-directory", "replicatedlog.tls", "UPDATE_TRIGGER");
+        List<String> notRefused = List.of("replicatedlog.data-directory", "replicatedlog.tls");
 
         assertThat(all.names()).filteredOn(name -> !notRefused.contains(name)).allSatisfy(name -> {
             values.clear();

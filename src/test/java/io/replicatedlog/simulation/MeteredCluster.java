@@ -184,7 +184,7 @@ final class MeteredCluster implements AutoCloseable {
                 "",
                 Entry.Kind.MESSAGE);
         try {
-            cluster.primary().ifPresent(node -> node.process().append(append, OptionalInt.empty()));
+            cluster.primary().ifPresent(node -> node.process().intake().append(append, OptionalInt.empty()));
         } catch (ReplicatedLogException e) {
             // The failure under test refuses appends.
         }

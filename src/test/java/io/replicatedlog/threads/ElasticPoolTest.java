@@ -73,6 +73,17 @@ class ElasticPoolTest {
     }
 
     @Test
+    void shouldLookRarelyUntilATaskWaits() throws InterruptedException {
+        block(2);
+        awaitStarted(2);
+        assertThat(pool.look()).isEqualTo(ElasticPool.IDLE_LOOK_MS);
+
+        block(1);
+
+        assertThat(pool.look()).isEqualTo(ElasticPool.LOOK_MS);
+    }
+
+    @Test
     void shouldAddThreadsOnceTheSystemHasThem() throws InterruptedException {
         block(4);
         awaitStarted(2);

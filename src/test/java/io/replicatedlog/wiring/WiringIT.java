@@ -21,6 +21,7 @@ import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.system.fixture.Alone;
 import jakarta.inject.Inject;
 import java.io.File;
 import java.util.List;
@@ -42,6 +43,7 @@ import org.rocksdb.util.Environment;
 /** The application of the build on a managed Liberty; the tests run inside it, with its beans injected. */
 @ExtendWith(ArquillianExtension.class)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
+@Alone
 @Gate
 class WiringIT {
 
@@ -130,7 +132,8 @@ class WiringIT {
     }
 
     private Outcome append(String message) throws Exception {
-        return node.append(Append.of(List.of(message.getBytes(UTF_8)), new WriteQuorum(1)), OptionalInt.empty())
+        return node.intake()
+                .append(Append.of(List.of(message.getBytes(UTF_8)), new WriteQuorum(1)), OptionalInt.empty())
                 .outcome()
                 .toCompletableFuture()
                 .get(10, TimeUnit.SECONDS);

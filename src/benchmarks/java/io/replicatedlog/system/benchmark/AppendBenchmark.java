@@ -221,7 +221,7 @@ class AppendBenchmark {
     }
 
     private static LibertyCluster start(String name, String storage) {
-        return start(name, storage, Map.of("JVM_ARGS", ""));
+        return start(name, storage, LibertyCluster.NO_OPTIONS);
     }
 
     private static LibertyCluster start(String name, String storage, Map<String, String> more) {

@@ -10,7 +10,6 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +25,7 @@ class ArchiveBenchmark {
 
     @Test
     void shouldMeasureAnArchive() {
-        try (LibertyNode node = LibertyCluster.node("bench-archive", "node", Map.of("JVM_ARGS", ""))) {
+        try (LibertyNode node = LibertyCluster.node("bench-archive", "node", LibertyCluster.NO_OPTIONS)) {
             LogClient log = node.launch().awaitReady().client();
             url = node.url();
             String megabyte = LogClient.bulk("x".repeat(1_000), 1_000, 1);

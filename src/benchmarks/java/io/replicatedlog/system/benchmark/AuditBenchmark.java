@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +28,7 @@ class AuditBenchmark {
     private static final int ROUNDS = 5;
     private static final String SEAL = "audit seal evidence --key key";
 
-    private final LibertyNode node = LibertyCluster.node("bench-audit", "node", Map.of("JVM_ARGS", ""));
+    private final LibertyNode node = LibertyCluster.node("bench-audit", "node", LibertyCluster.NO_OPTIONS);
 
     /** Beside the node's files, because a temporary folder may be in memory. */
     private final Path folder = node.data().getParent().resolveSibling("auditor");

@@ -3,13 +3,17 @@ package io.replicatedlog.system.benchmark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import jakarta.json.JsonObject;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that the benchmark works, not how fast anything is. */
+@Alone
+@OutsidePrograms
 class BenchmarkIT {
 
     @Test
@@ -17,7 +21,7 @@ class BenchmarkIT {
         assumeTrue(Command.succeeds("which", "wrk"), "wrk is installed");
 
         List<JsonObject> rows = AppendBenchmark.measureBesideTheCeiling(
-                "memory", LibertyNode.startsFast() + " -Xmx4g", 1, 1, List.of(4), List.of(100));
+                "memory", LibertyNode.QUICK_COMPILER + " -Xmx4g", 1, 1, List.of(4), List.of(100));
 
         assertThat(rows).extracting(row -> row.getInt("w")).containsExactly(0, 0, 1, 2, 3);
         assertThat(rows).allSatisfy(row -> {

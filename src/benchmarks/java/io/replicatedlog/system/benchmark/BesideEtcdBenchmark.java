@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -53,7 +52,7 @@ class BesideEtcdBenchmark {
     @Test
     void shouldMeasureInTurn() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(THREADS);
-        try (LibertyCluster cluster = LibertyCluster.start("peers", 2, Map.of("JVM_ARGS", "-XX:CICompilerCount=4"));
+        try (LibertyCluster cluster = LibertyCluster.start("peers", 2, LibertyCluster.NO_OPTIONS);
                 LogClient log = LogClient.of(cluster.primary().url())) {
             cluster.nodes().forEach(node -> pids.add(node.pid()));
             addRows(cluster, log, threads);
@@ -99,10 +98,8 @@ class BesideEtcdBenchmark {
     }
 
     private void addRows(EtcdCluster etcd) {
-        rate("etcd: one connection", () -> etcd.put(1, SECONDS).withoutErrors().requestsPerSecond());
-        rate(
-                "etcd: 64 connections",
-                () -> etcd.put(THREADS, SECONDS).withoutErrors().requestsPerSecond());
+        rate("etcd: one connection", () -> etcd.rate(1, SECONDS));
+        rate("etcd: 64 connections", () -> etcd.rate(THREADS, SECONDS));
         rate(
                 "etcd: 64, transactions",
                 () -> etcd.createOnCondition(THREADS, SECONDS).withoutErrors().requestsPerSecond());

@@ -62,26 +62,6 @@ class BesideLastReleaseBenchmark {
         }
     }
 
-    /** One cluster at a time, because new nodes need the processors for their compilers. */
-    @Test
-    void shouldCompareTheFirstMinute() throws IOException {
-        Map<String, String> released = LastRelease.build(Release.last());
-        for (boolean isOld : new boolean[] {true, false, false, true}) {
-            Map<String, String> settings =
-                    LibertyCluster.with(isOld ? released : Map.of(), Map.of("REPLICATEDLOG_WARM_UP", "on"));
-            try (LibertyCluster cluster = start(isOld ? "old" : "present", settings)) {
-                cluster.awaitAllCaughtUp();
-                Work work = new Work("", cluster.primary().url() + "/api/v1/append", 1, "", ONE);
-                say(
-                        "one connection, the first minute in quarters, %s: %s requests/s",
-                        isOld ? "last release" : "this one",
-                        IntStream.range(0, 4)
-                                .mapToObj(quarter -> Math.round(work.rate(1, 15)))
-                                .toList());
-            }
-        }
-    }
-
     @Test
     void shouldCompareTokens(@TempDir Path directory) throws IOException {
         Tokens tokens = new Tokens();
@@ -138,7 +118,7 @@ class BesideLastReleaseBenchmark {
 
     private static LibertyCluster start(String name, Map<String, String> settings) {
         LibertyCluster cluster = LibertyCluster.prepare(
-                "beside-release-" + name, 2, LibertyCluster.with(settings, Map.of("JVM_ARGS", "")));
+                "beside-release-" + name, 2, LibertyCluster.with(settings, LibertyCluster.NO_OPTIONS));
         cluster.restart();
         return cluster;
     }

@@ -18,7 +18,7 @@ class CalmBenchmark {
 
     private static final int MINUTES = Integer.getInteger("bench.minutes", 30);
     private static final Map<String, String> DEFAULTS =
-            Map.of("REPLICATEDLOG_FAILOVER", "", "JVM_ARGS", "", "REPLICATEDLOG_RETENTION_BYTES", "500000000");
+            Map.of("JVM_ARGS", "", "REPLICATEDLOG_RETENTION_BYTES", "500000000");
 
     @Test
     void shouldKeepThePrimary() throws IOException {

@@ -9,7 +9,6 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.ProcessUsage;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -28,7 +27,7 @@ class ClientBenchmark {
     @Test
     void shouldMeasureAppendsOfOneProcess() {
         LongAdder failed = new LongAdder();
-        try (LibertyCluster cluster = LibertyCluster.start("bench-client", 2, Map.of("JVM_ARGS", ""));
+        try (LibertyCluster cluster = LibertyCluster.start("bench-client", 2, LibertyCluster.NO_OPTIONS);
                 LogClient log = LogClient.of(
                         cluster.nodes().stream().map(LibertyNode::url).toArray(String[]::new))) {
             for (int step = 1; step <= STEPS; step++) {

@@ -43,7 +43,7 @@ class ClientsBenchmark {
                 List.of("node", Files.copy(node, folder.resolve("burst.mjs")).toString(), BURST));
         programs.put("Python, last release", old.python(python, OLD_BURST));
         programs.put("Node, last release", old.node(node, OLD_BURST));
-        try (LibertyCluster cluster = LibertyCluster.start("bench-bursts", 2, Map.of("JVM_ARGS", ""))) {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-bursts", 2, LibertyCluster.NO_OPTIONS)) {
             for (int round = 0; round < ROUNDS; round++) {
                 programs.forEach((name, command) -> say(
                         "%s: %s",
@@ -59,7 +59,7 @@ class ClientsBenchmark {
 
     @Test
     void shouldMeasureBothClients() throws Exception {
-        try (LibertyCluster cluster = LibertyCluster.start("bench-clients", 2, Map.of("JVM_ARGS", ""))) {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-clients", 2, LibertyCluster.NO_OPTIONS)) {
             for (int i = 0; i < 100; i++) {
                 cluster.primary().client().post("/api/v1/streams/million", LogClient.bulk("x".repeat(100), 10_000, 2));
             }

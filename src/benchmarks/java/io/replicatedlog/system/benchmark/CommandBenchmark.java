@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +35,7 @@ class CommandBenchmark {
     @Test
     void shouldMeasureTheCommands() throws Exception {
         Files.write(folder.resolve("lines"), Collections.nCopies(ENTRIES, MESSAGE));
-        try (LibertyCluster cluster = LibertyCluster.start("bench-commands", 2, Map.of("JVM_ARGS", ""));
+        try (LibertyCluster cluster = LibertyCluster.start("bench-commands", 2, LibertyCluster.NO_OPTIONS);
                 LogClient log = LogClient.of(cluster.primary().url())) {
             url = cluster.primary().url();
             appendSeconds(log, "warm");

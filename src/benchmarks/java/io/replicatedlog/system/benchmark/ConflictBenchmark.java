@@ -33,7 +33,7 @@ class ConflictBenchmark {
 
     @Test
     void shouldMeasureConflicts() throws IOException {
-        Map<String, String> optimizing = Map.of("JVM_ARGS", "");
+        Map<String, String> optimizing = LibertyCluster.NO_OPTIONS;
         try (LibertyCluster old = LibertyCluster.start(
                         "conflicts-old", 2, LibertyCluster.with(optimizing, LastRelease.build(Release.last())));
                 LibertyCluster present = LibertyCluster.start("conflicts", 2, optimizing)) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Browser;
+import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -29,7 +30,7 @@ class ConsoleBenchmark {
 
     @Test
     void shouldMissNoHeartbeat() throws Exception {
-        try (SecuredCluster cluster = new SecuredCluster("console-benchmark", Map.of())) {
+        try (SecuredCluster cluster = new SecuredCluster("console-benchmark", LibertyCluster.NO_OPTIONS)) {
             cluster.start();
             Member primary = cluster.awaitPrimary();
             List<Integer> logged = cluster.members.stream()

@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
@@ -60,7 +59,7 @@ class ConsumerBenchmark {
 
     @Test
     void shouldMeasureConsumers() throws Exception {
-        try (LibertyCluster cluster = LibertyCluster.start("bench-consumers", 2, Map.of("JVM_ARGS", ""));
+        try (LibertyCluster cluster = LibertyCluster.start("bench-consumers", 2, LibertyCluster.NO_OPTIONS);
                 LogClient all = LogClient.of(
                         cluster.nodes().stream().map(LibertyNode::url).toArray(String[]::new));
                 LogClient one = LogClient.of(cluster.secondary(1).url())) {
@@ -99,7 +98,7 @@ class ConsumerBenchmark {
         });
         service.start();
         String url = "http://127.0.0.1:" + service.getAddress().getPort();
-        try (LibertyCluster cluster = LibertyCluster.start("bench-consume", 2, Map.of("JVM_ARGS", ""));
+        try (LibertyCluster cluster = LibertyCluster.start("bench-consume", 2, LibertyCluster.NO_OPTIONS);
                 LogClient all = LogClient.of(cluster.primary().url())) {
             secondary = cluster.secondary(1).url();
             writer = all;
@@ -145,7 +144,7 @@ class ConsumerBenchmark {
         });
         service.start();
         String url = "http://127.0.0.1:" + service.getAddress().getPort();
-        try (LibertyCluster cluster = LibertyCluster.start("bench-parallel", 2, Map.of("JVM_ARGS", ""));
+        try (LibertyCluster cluster = LibertyCluster.start("bench-parallel", 2, LibertyCluster.NO_OPTIONS);
                 LogClient all = LogClient.of(cluster.primary().url())) {
             secondary = cluster.secondary(1).url();
             for (int round = 0; round < 200; round++) {

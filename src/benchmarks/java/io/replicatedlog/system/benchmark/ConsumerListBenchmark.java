@@ -3,6 +3,7 @@ package io.replicatedlog.system.benchmark;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
@@ -10,7 +11,6 @@ import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import jakarta.json.JsonObject;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class ConsumerListBenchmark {
 
     @Test
     void shouldListAndShowQuickly() throws Exception {
-        try (SecuredCluster cluster = new SecuredCluster("consumer-list", Map.of())) {
+        try (SecuredCluster cluster = new SecuredCluster("consumer-list", LibertyCluster.NO_OPTIONS)) {
             cluster.start();
             fill(cluster.awaitPrimary().admin());
             Member primary = cluster.awaitPrimary();

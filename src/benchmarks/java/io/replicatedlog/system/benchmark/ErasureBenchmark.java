@@ -37,7 +37,7 @@ class ErasureBenchmark {
 
     @Test
     void shouldMeasureErasures() {
-        Map<String, String> settings = Map.of("JVM_ARGS", "", "REPLICATEDLOG_FAILOVER", "automatic");
+        Map<String, String> settings = LibertyCluster.NO_OPTIONS;
         try (LibertyCluster started = LibertyCluster.start("bench-erasure", 2, settings)) {
             cluster = started;
             primary = cluster.awaitLeader().client();

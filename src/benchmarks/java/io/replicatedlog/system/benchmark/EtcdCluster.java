@@ -21,13 +21,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three nodes of etcd with default settings, for comparison. Closing the cluster ends their processes. */
-final class EtcdCluster implements AutoCloseable {
+final class EtcdCluster implements Contender {
 
-    private static final int NODES = 3;
     private static final int FIRST_PORT = 18_960;
     private static final String PUT = "{\"key\":\"eA==\",\"value\":\""
             + Base64.getEncoder().encodeToString("x".repeat(100).getBytes(UTF_8)) + "\"}";
 
+    private final List<LogClient> impatient = IntStream.range(0, NODES)
+            .mapToObj(node -> new LogClient(client(node), Duration.ofMillis(50)))
+            .toList();
     private final Path directory;
     private final List<Process> processes = new ArrayList<>();
 
@@ -107,7 +109,40 @@ final class EtcdCluster implements AutoCloseable {
         return processes.stream().map(Process::pid).toList();
     }
 
-    private static int leader() {
+    /** A put that a follower has passed to a lost leader is never answered, so the client waits only briefly. */
+    @Override
+    public boolean stores(int node) {
+        return put(impatient.get(node));
+    }
+
+    @Override
+    public double rate(int connections, int seconds) {
+        return put(connections, seconds).withoutErrors().requestsPerSecond();
+    }
+
+    @Override
+    public List<ProcessHandle> processes(int node) {
+        return List.of(processes.get(node).toHandle());
+    }
+
+    @Override
+    public void kill(int node) {
+        processes.get(node).destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void stop(int node) {
+        processes.get(node).destroy();
+        processes.get(node).onExit().join();
+    }
+
+    @Override
+    public void launch(int node) throws IOException {
+        processes.set(node, start(node, "existing"));
+    }
+
+    @Override
+    public int leader() {
         return IntStream.range(0, NODES)
                 .filter(EtcdCluster::isLeader)
                 .findFirst()
@@ -115,8 +150,6 @@ final class EtcdCluster implements AutoCloseable {
     }
 
     /**
-     * A put that a follower has passed to the lost leader is never answered, so the client waits only briefly for each.
-     *
      * @param fault {@code KILL}, {@code STOP}, or {@code CUT} for the network
      * @return the time from that fault of the leader until the next successful put
      */
@@ -125,7 +158,6 @@ final class EtcdCluster implements AutoCloseable {
         Pause.ofMs(1_000);
         int leader = leader();
         Process lost = processes.get(leader);
-        LogClient follower = new LogClient(client((leader + 1) % NODES), Duration.ofMillis(50));
         int port = FIRST_PORT + 2 * leader;
         Duration gap;
         try (NetworkCut cut = fault.equals("CUT") ? new NetworkCut(leader, port + "," + (port + 1)) : null) {
@@ -133,13 +165,13 @@ final class EtcdCluster implements AutoCloseable {
             if (cut == null) {
                 Command.run("kill", "-" + fault, Long.toString(lost.pid()));
             }
-            while (!put(follower)) {
+            while (!stores((leader + 1) % NODES)) {
                 Pause.ofMs(1);
             }
             gap = Duration.ofNanos(System.nanoTime() - startedAt);
         }
-        lost.destroyForcibly().onExit().join();
-        processes.set(leader, start(leader, "existing"));
+        kill(leader);
+        launch(leader);
         return gap;
     }
 

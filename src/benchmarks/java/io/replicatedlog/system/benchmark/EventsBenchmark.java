@@ -36,7 +36,7 @@ class EventsBenchmark {
     @Test
     void shouldMeasureManyReaders() throws IOException {
         Map<String, String> environment =
-                Map.of("REPLICATEDLOG_MAX_SUBSCRIBERS", Integer.toString(READERS), "REPLICATEDLOG_WARM_UP", "on");
+                Map.of("REPLICATEDLOG_MAX_SUBSCRIBERS", Integer.toString(READERS), "JVM_ARGS", "");
         try (LibertyCluster cluster = LibertyCluster.start("bench-events", 2, environment);
                 Selector selector = Selector.open()) {
             LibertyNode read = cluster.primary();

@@ -29,7 +29,7 @@ class FailoverBenchmark {
 
     private static final int TIMES = Integer.getInteger("bench.times", 8);
     private static final boolean IS_WARM = !Boolean.getBoolean("bench.cold");
-    private static final Map<String, String> DEFAULTS = Map.of("REPLICATEDLOG_FAILOVER", "", "JVM_ARGS", "");
+    private static final Map<String, String> DEFAULTS = LibertyCluster.NO_OPTIONS;
 
     /** The numbers below are those of etcd's nodes. */
     private static final int FIRST_CUT = 3;

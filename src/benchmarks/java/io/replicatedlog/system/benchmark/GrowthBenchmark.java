@@ -30,7 +30,7 @@ class GrowthBenchmark {
     /** The amount of data appended to the log with retention. */
     private static final int GIGABYTES = Integer.getInteger("bench.gigabytes", 20);
 
-    private static final Map<String, String> OPTIMIZING = Map.of("JVM_ARGS", "");
+    private static final Map<String, String> OPTIMIZING = LibertyCluster.NO_OPTIONS;
 
     @Test
     void shouldMeasureWithMoreSecondaries() {
@@ -69,7 +69,8 @@ class GrowthBenchmark {
         String bulk = LogClient.bulk("x".repeat(MESSAGE_BYTES), BULK, "all");
         Map<String, String> canBeCleaned =
                 LibertyCluster.with(OPTIMIZING, Map.of("REPLICATEDLOG_TESTING_API_ENABLED", "true"));
-        try (LibertyCluster cluster = LibertyCluster.start("bench-length", 2, canBeCleaned)) {
+        try (LibertyCluster cluster =
+                LibertyCluster.start("bench-length", 2, LibertyCluster.fixedPrimary(canBeCleaned))) {
             LibertyNode primary = cluster.primary();
             for (long length : List.of(10_000L, 100_000L, 1_000_000L, 10_000_000L)) {
                 append(cluster, WARM_UP_SECONDS / 2, "majority"); // the primary is a new process each time

@@ -37,8 +37,7 @@ class IngestBenchmark {
 
     @Test
     void shouldMeasureEventsAndTimes() {
-        try (LibertyCluster cluster =
-                LibertyCluster.start("bench-ingest", 2, Map.of("JVM_ARGS", "-XX:CICompilerCount=4"))) {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-ingest", 2, LibertyCluster.NO_OPTIONS)) {
             String url = cluster.primary().url();
             String events = (EVENT + "\n").repeat(1_000);
             String messages = (Json.createValue(EVENT) + "\n").repeat(1_000);

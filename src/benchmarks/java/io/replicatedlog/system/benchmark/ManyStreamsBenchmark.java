@@ -13,7 +13,6 @@ import io.replicatedlog.system.fixture.ProcessUsage;
 import java.io.File;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
@@ -34,7 +33,7 @@ class ManyStreamsBenchmark {
     private static final int READS = 5_000;
     private static final int STARTS = 3;
 
-    private final LibertyNode node = LibertyCluster.node("bench-many-streams", "node", Map.of("JVM_ARGS", ""));
+    private final LibertyNode node = LibertyCluster.node("bench-many-streams", "node", LibertyCluster.NO_OPTIONS);
     private final LogClient client = node.client();
 
     @Test

@@ -4,6 +4,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.DatabaseCommands;
+import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
@@ -15,7 +16,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -35,8 +35,7 @@ class PostgresBenchmark {
     @Test
     void shouldKeepUp() throws Exception {
         try (Postgres postgres = new Postgres();
-                SecuredCluster cluster = new SecuredCluster(
-                        "postgres", Map.of("REPLICATEDLOG_ELECTION_TIMEOUT_MS", "3000", "JVM_ARGS", ""))) {
+                SecuredCluster cluster = new SecuredCluster("postgres", LibertyCluster.NO_OPTIONS)) {
             cluster.start();
             try (DatabaseCommands commands =
                     new DatabaseCommands(cluster, cluster.awaitPrimary().url())) {

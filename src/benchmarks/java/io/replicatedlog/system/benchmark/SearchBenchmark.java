@@ -31,7 +31,7 @@ class SearchBenchmark {
     private static final int ENTRIES = Integer.getInteger("bench.entries", 10 * MILLION);
     private static final int ROUNDS = 5;
     private static final int SEARCHES = 32;
-    private static final Map<String, String> SETTINGS = Map.of("APP_MODE", "PRIMARY", "JVM_ARGS", "-Xmx256m");
+    private static final Map<String, String> SETTINGS = Map.of("JVM_ARGS", "-Xmx256m");
 
     @TempDir
     private Path folder;
@@ -64,7 +64,7 @@ class SearchBenchmark {
     void shouldSearchBesidePostgres() throws IOException, InterruptedException {
         try (Postgres postgres = new Postgres();
                 LibertyNode node = LibertyCluster.node("search", "node", SETTINGS);
-                LibertyNode old = LibertyCluster.coldNode(
+                LibertyNode old = LibertyCluster.node(
                         "search", "old", LibertyCluster.with(SETTINGS, LastRelease.build(Release.last())))) {
             start(node, ENTRIES);
             start(old, MILLION);

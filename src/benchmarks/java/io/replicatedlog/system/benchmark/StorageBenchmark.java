@@ -45,7 +45,7 @@ class StorageBenchmark {
     void shouldMeasureDurableAppendsBesideThoseInMemory() throws Exception {
         try (LibertyCluster memory = LibertyCluster.start(
                         "bench-memory", 2, Map.of("REPLICATEDLOG_STORAGE", "memory", "JVM_ARGS", ""));
-                LibertyCluster file = LibertyCluster.start("bench-file", 2, Map.of("JVM_ARGS", ""))) {
+                LibertyCluster file = LibertyCluster.start("bench-file", 2, LibertyCluster.NO_OPTIONS)) {
             for (LibertyCluster cluster : List.of(memory, file)) {
                 append(cluster, 3 * SECONDS); // warm
             }
@@ -106,7 +106,7 @@ class StorageBenchmark {
     void shouldMeasureHowASecondaryCatchesUpWithAMillionEntries() throws Exception {
         long missed = 1_000_000;
         String bulk = LogClient.bulk("x".repeat(MESSAGE_BYTES), 500, "majority");
-        try (LibertyCluster cluster = LibertyCluster.start("bench-catch-up", 2, Map.of("JVM_ARGS", ""))) {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-catch-up", 2, LibertyCluster.NO_OPTIONS)) {
             append(cluster, 6 * SECONDS); // warm
             appendMany(cluster, bulk, SECONDS);
             cluster.awaitAllCaughtUp();
@@ -141,7 +141,7 @@ class StorageBenchmark {
     /** Measures a follower of a secondary, beside 64 clients and alone. */
     @Test
     void shouldMeasureTailing() throws Exception {
-        try (LibertyCluster cluster = LibertyCluster.start("bench-tail", 2, Map.of("JVM_ARGS", ""))) {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-tail", 2, LibertyCluster.NO_OPTIONS)) {
             LogClient primary = cluster.primary().client();
             try (EventClient events = new EventClient(cluster.secondary(1).url(), "?from=end")) {
                 append(cluster, 3 * SECONDS); // warm

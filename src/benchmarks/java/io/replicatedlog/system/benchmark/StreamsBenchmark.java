@@ -33,7 +33,7 @@ class StreamsBenchmark {
     private static final int MEASURED_S = 5;
     private static final int ROUNDS = 15;
 
-    private static final Map<String, String> OPTIMIZING = Map.of("JVM_ARGS", "");
+    private static final Map<String, String> OPTIMIZING = LibertyCluster.NO_OPTIONS;
 
     private static final String APPEND = "/api/v1/append";
     private static final String STREAM = "/api/v1/streams/order-%d";

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
@@ -25,6 +26,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs {@code clients/scenarios.txt} with each client. {@code .ci/clients} prepares those of Python and Node. */
 @ExtendWith(SharedCluster.class)
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OutsidePrograms
+@Gate
 class ClientScenariosIT {
 
     private static final String PYTHON = "env PYTHONPATH=clients/python/src PYTHONUTF8=1 " + Program.python() + " -B ";
@@ -47,33 +50,17 @@ class ClientScenariosIT {
         DRIVERS.clear();
     }
 
-    static Stream<Arguments> quick() throws IOException {
-        return scenarios(false);
-    }
-
-    static Stream<Arguments> slow() throws IOException {
-        return scenarios(true);
-    }
-
-    private static Stream<Arguments> scenarios(boolean isSlow) throws IOException {
+    static Stream<Arguments> scenarios() throws IOException {
         return ScenarioRun.read(Path.of("clients/scenarios.txt"))
-                .filter(scenario -> scenario.getName().endsWith("(slow)") == isSlow)
                 .flatMap(scenario ->
                         Stream.of("java", "python", "asyncio", "node").map(client -> Arguments.of(client, scenario)));
     }
 
-    @Gate
     @ParameterizedTest
-    @MethodSource("quick")
+    @MethodSource("scenarios")
     void shouldEndWithTheSameLog(String client, List<String> steps) throws IOException {
         assumeTrue(isInstalled(client), "needs .ci/clients");
         new ScenarioRun(cluster, line -> call(client, line)).run(steps);
-    }
-
-    @ParameterizedTest
-    @MethodSource("slow")
-    void shouldEndWithTheSameLogAfterTimeOuts(String client, List<String> steps) throws IOException {
-        shouldEndWithTheSameLog(client, steps);
     }
 
     private static boolean isInstalled(String client) {

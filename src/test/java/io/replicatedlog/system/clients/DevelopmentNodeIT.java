@@ -3,6 +3,7 @@ package io.replicatedlog.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code replicated-log dev}. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Alone
 class DevelopmentNodeIT {
 
     private static final String JAR =

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Generates clients from the description that a secondary serves, and calls that secondary with them. */
 @ExtendWith(SharedCluster.class)
+@OutsidePrograms
 class GeneratedClientsIT {
 
     private static final String EXPECTED = "stored,412 number,stored\n0 2\nlast 1\nend 0\n{\"two\":2}\n";

@@ -10,7 +10,9 @@ import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -39,6 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Services in Python and Node, outside the checkout and with the built packages alone, on nodes with TLS and tokens. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
 class PackagedClientsIT {
 
     private static final Path ROOT = Path.of("").toAbsolutePath();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.ReleasedPackages;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
 @EnumSource(value = Release.class, from = "WITH_PACKAGES")
+@OutsidePrograms
 class ReleasedClientsIT {
 
     private final Map<String, DriverProcess> drivers = new HashMap<>();

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -39,6 +41,9 @@ import org.openqa.selenium.support.ui.Select;
 /** The console in a real browser, during the events that an operator watches there. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
+@Alone
+@OutsidePrograms
+@Gate
 class ConsoleIT {
 
     private static final int MEGABYTE = 1_000_000;
@@ -371,7 +376,6 @@ class ConsoleIT {
         });
     }
 
-    @Gate
     @Test
     void shouldFollowPauseSearchAndGoBack() {
         long first = appendTo("parcel-1", "red apple");

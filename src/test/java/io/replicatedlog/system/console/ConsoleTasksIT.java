@@ -7,7 +7,9 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
@@ -39,6 +41,8 @@ import org.openqa.selenium.chrome.ChromeDriver;
 /** The everyday tasks in the console of a secondary, with TLS and tokens. It also takes the pictures of the manual. */
 @Timeout(240)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
 class ConsoleTasksIT {
 
     private SecuredCluster cluster;

@@ -3,12 +3,13 @@ package io.replicatedlog.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +22,8 @@ import org.openqa.selenium.chrome.ChromeDriver;
 
 /** The guards of real nodes, as the API, the commands and the console show them. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
+@OutsidePrograms
 class GuardsIT {
 
     private static final String FORBIDDEN =

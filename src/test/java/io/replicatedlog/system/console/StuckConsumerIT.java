@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.released.Release;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.Closing;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.ReleasedPackages;
 import io.replicatedlog.system.fixture.SecuredCluster;
@@ -35,6 +37,8 @@ import org.openqa.selenium.chrome.ChromeDriver;
 /** An operator frees the consumer billing, at a secondary, with TLS and the consumer's own limited token. */
 @Timeout(240)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
 class StuckConsumerIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -133,8 +133,6 @@ final class FaultLab implements AutoCloseable {
         Map<String, FaultyLink> byUrl = new LinkedHashMap<>();
         // Short segments give many files; short time-outs end each fault soon.
         Map<String, String> environment = Map.of(
-                "REPLICATEDLOG_FAILOVER",
-                "automatic",
                 "REPLICATEDLOG_SEGMENT_BYTES",
                 "100000",
                 "REPLICATEDLOG_SCRUB_PERIOD_MS",

@@ -1,6 +1,8 @@
 package io.replicatedlog.system.faults;
 
 import io.replicatedlog.system.faults.FaultLab.Fault;
+import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -13,6 +15,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** Some faults of {@code ./lab torture}, one after the other. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Isolated("it keeps every processor busy, and recovery has a limit")
+@Alone
+@OutsidePrograms
 class FaultLabIT {
 
     @Test

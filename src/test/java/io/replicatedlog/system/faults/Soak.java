@@ -10,7 +10,6 @@ import io.replicatedlog.system.fixture.ProcessUsage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import org.junit.jupiter.api.Test;
@@ -56,7 +55,7 @@ class Soak {
                 .as("minutes, of which the first %d are the warm-up", WARM_UP_MINUTES)
                 .isGreaterThanOrEqualTo(3 * WARM_UP_MINUTES);
         List<Sample> samples = new ArrayList<>();
-        try (LibertyCluster cluster = LibertyCluster.start("soak", 2, Map.of("JVM_ARGS", ""));
+        try (LibertyCluster cluster = LibertyCluster.start("soak", 2, LibertyCluster.NO_OPTIONS);
                 Load load = Load.steady(cluster.primary().client(), CLIENTS, PERIOD)) {
             long startedAt = System.nanoTime();
             for (long minute = 1; minute <= minutes; minute++) {

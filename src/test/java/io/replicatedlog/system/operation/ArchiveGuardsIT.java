@@ -3,11 +3,12 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Bucket;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A restore by a node's settings, the age of an archive, and a locked bucket, with the commands of the manual and of the units. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
+@OutsidePrograms
 class ArchiveGuardsIT {
 
     private static final Path RELEASED =
@@ -136,7 +138,6 @@ class ArchiveGuardsIT {
                 .in(folder)
                 .with("PATH", bin + ":" + System.getenv("PATH"))
                 .with("HTTP_HOST", "127.0.0.1")
-                .with("REPLICATEDLOG_WARM_UP", "off")
                 .with("REPLICATEDLOG_URL", url)
                 .with("REPLICATEDLOG_CACERT", "prod/ca.pem")
                 .with("REPLICATEDLOG_TOKEN_FILE", "token");

@@ -2,6 +2,7 @@ package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
@@ -15,6 +16,7 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
 /** The bill of materials that the build writes, and the licences in the jar. */
+@OutsidePrograms
 class BillOfMaterialsIT {
 
     @Test

@@ -3,10 +3,10 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.BitFlip;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code ./cluster} called from another directory; {@link TutorialIT} covers the commands in README and in the tutorial. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class ClusterScriptIT {
 
     private static final int PORT = 18_900;
@@ -271,8 +271,7 @@ class ClusterScriptIT {
                 .directory(elsewhere.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
-        builder.environment().put("JVM_ARGS", LibertyNode.startsFast());
-        builder.environment().put("REPLICATEDLOG_WARM_UP", "off");
+        builder.environment().put("JVM_ARGS", LibertyNode.QUICK_COMPILER);
         builder.environment().putAll(environment);
         builder.environment().put("BASE_PORT", Integer.toString(PORT));
         builder.environment().put("CLUSTER_DIRECTORY", FILES.toString());

@@ -82,7 +82,7 @@ class ClusterScriptTest {
         }
         Path server = write("target/liberty/wlp/bin/server", """
                 #!/bin/bash
-                echo "without agent: $WLP_SKIP_BOOTSTRAP_AGENT; arguments: $JVM_ARGS"
+                echo "arguments: $JVM_ARGS"
                 exec '%s' -XX:TieredStopAtLevel=1 -cp '%s' "-Dserver=$0" %s replicated-log
                 """.formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
@@ -91,13 +91,7 @@ class ClusterScriptTest {
         Files.setPosixFilePermissions(server, fromString("rwxr-xr-x"));
         write("target/liberty/wlp/usr/servers/replicated-log/server.env", "");
         Path war = write("target/liberty/wlp/usr/servers/replicated-log/apps/replicated-log.war", "");
-        Path caches = write("target/liberty/caches/jvm-arguments", "-XX:SharedArchiveFile=classes.jsa");
-        Files.createDirectory(caches.resolveSibling("workarea"));
-        Command.run(
-                "bash",
-                "-c",
-                "cd \"$0\" && cksum ./jvm-arguments | cksum >checksum",
-                caches.getParent().toString());
+        Path caches = write("target/liberty/wlp/caches.zip", "");
         Files.setLastModifiedTime(
                 caches, FileTime.fromMillis(Files.getLastModifiedTime(war).toMillis() + 1_000));
         environment.put("BASE_PORT", Integer.toString(freePorts()));
@@ -143,32 +137,16 @@ class ClusterScriptTest {
         assertThat(run("remove", "node2").output()).contains("node2 is removed", "node2 has stopped");
     }
 
-    @Test
-    void shouldUseTheArchiveOfClassesOnlyIntactAndWithoutTheAgent() throws Exception {
-        Path console = checkout.resolve("target/cluster/node1/console.log");
-        assertThat(run("up", "0").status()).isZero();
-        assertThat(console).content().contains("without agent: 1;", "SharedArchiveFile");
-
-        environment.put("WLP_SKIP_BOOTSTRAP_AGENT", "");
-        restart();
-        assertThat(console).content().contains("without agent: ;").doesNotContain("SharedArchiveFile");
-
-        environment.remove("WLP_SKIP_BOOTSTRAP_AGENT");
-        write("target/liberty/caches/workarea/damaged", "x");
-        restart();
-        assertThat(console).content().contains("without agent: ;").doesNotContain("SharedArchiveFile");
-    }
-
-    /** The fake server fails without its variable, which the start for the caches does not get. */
+    /** The path of this checkout has a space. */
     @Test
     void shouldStartWithoutCachesIfMakingThemFails() throws Exception {
-        Files.delete(checkout.resolve("target/liberty/caches/checksum"));
+        Files.delete(checkout.resolve("target/liberty/wlp/caches.zip"));
 
         Run up = run("up", "0");
 
         assertThat(up.output()).contains("the nodes start without caches", "node1 is ready");
         assertThat(up.status()).isZero();
-        assertThat(checkout.resolve("target/liberty/caches")).doesNotExist();
+        assertThat(checkout.resolve("target/liberty/wlp/caches.zip")).doesNotExist();
     }
 
     @Test

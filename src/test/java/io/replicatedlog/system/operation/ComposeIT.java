@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.operation.LogApi.Append;
 import io.replicatedlog.system.operation.LogApi.Appended;
 import io.replicatedlog.system.operation.LogApi.Page;
@@ -33,6 +34,7 @@ import org.microshed.testing.jupiter.MicroShedTest;
 @MicroShedTest
 @EnabledIfSystemProperty(named = "microshed_manual_env", matches = "true")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@OutsidePrograms
 public class ComposeIT {
 
     /** Nodes fail last, because a new primary refuses some appends for a moment. */

@@ -3,10 +3,10 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Effects of the configuration on a running node. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class ConfigurationIT {
 
     /** An empty secret must not silently disable access control. */

@@ -7,6 +7,7 @@ import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.Json;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs the commands and the Java program of the pages for users. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
+@OutsidePrograms
 @Gate
 class DocumentsIT {
 
@@ -99,7 +101,7 @@ class DocumentsIT {
                 ProcessBuilder bash = new ProcessBuilder().directory(elsewhere.toFile());
                 bash.environment().putAll(Map.of("LOG", urls.get(0), "READ", urls.get(1)));
                 bash.environment().put("REPLICATEDLOG_URL", String.join(",", urls));
-                bash.environment().putAll(Map.of("PYTHONDONTWRITEBYTECODE", "1", "REPLICATEDLOG_WARM_UP", "off"));
+                bash.environment().putAll(Map.of("PYTHONDONTWRITEBYTECODE", "1"));
                 bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
                 bash.environment().putAll(databases);
                 recipe.cook(bash);

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient.Answer;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Applications on their own Liberty, which injects the client from the jar of the build. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
+@Alone
 class JakartaClientIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -49,12 +51,12 @@ class JakartaClientIT {
     static void startApplication(LibertyCluster shared) throws IOException, URISyntaxException {
         cluster = shared;
         String nodes = cluster.nodes().stream().map(LibertyNode::url).collect(joining(","));
-        shop = LibertyCluster.coldNode(
+        shop = LibertyCluster.node(
                 "orders",
                 "shop",
                 Map.of(
                         "JVM_ARGS",
-                        LibertyNode.startsFast() + " -XX:ActiveProcessorCount=4",
+                        LibertyNode.QUICK_COMPILER + " -XX:ActiveProcessorCount=4",
                         "WLP_USER_DIR",
                         userDirectory().toString(),
                         "REPLICATEDLOG_CLIENT_NODES",

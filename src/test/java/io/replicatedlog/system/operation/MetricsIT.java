@@ -3,6 +3,7 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Metrics;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The metrics of a cluster in use, and the files that refer to them. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class MetricsIT {
 
     private static final Pattern NAME = Pattern.compile("replicatedlog_[a-z_]+");
@@ -39,7 +41,8 @@ class MetricsIT {
         cluster = LibertyCluster.start(
                 "metrics",
                 1,
-                Map.of("HEALTHCHECK_PERIOD_MILLISECOND", "2000")); // the quorum is lost only after the answer 202
+                LibertyCluster.fixedPrimary(Map.of(
+                        "HEALTHCHECK_PERIOD_MILLISECOND", "2000"))); // the quorum is lost only after the answer 202
         LogClient primary = cluster.primary().client();
         primary.append("consumer:billing", "{\"streams\":\"*\",\"next\":0,\"owner\":\"a\"}", 1, 60_000);
         primary.append("consumer:broken", "no position", 1, 60_000);

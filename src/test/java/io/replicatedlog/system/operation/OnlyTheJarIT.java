@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.KeyStores;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An operator who has only {@code replicated-log.jar}, and is not root, follows {@code docs/command-line.md}. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class OnlyTheJarIT {
 
     private static final int PORT = 18_790;
@@ -311,7 +311,7 @@ class OnlyTheJarIT {
                 .command(line)
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve(number + ".txt").toFile());
-        builder.environment().putAll(Map.of("HTTP_HOST", "127.0.0.1", "REPLICATEDLOG_WARM_UP", "off"));
+        builder.environment().putAll(Map.of("HTTP_HOST", "127.0.0.1"));
         builder.environment().putAll(settings);
         Process node = builder.start();
         nodes.add(node);

@@ -4,9 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The block for nginx of {@code docs/security.md}, in front of a node of {@code init}. The other two nodes are down. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
+@OutsidePrograms
 class ProxyInFrontIT {
 
     private static final String NGINX = "/usr/sbin/nginx";
@@ -134,7 +136,6 @@ class ProxyInFrontIT {
                 .in(folder)
                 .with("PATH", folder.resolve("bin") + ":/usr/bin:/bin")
                 .with("HTTP_HOST", "127.0.0.1")
-                .with("REPLICATEDLOG_WARM_UP", "off")
                 .with("NODE", "https://localhost:" + nodePort)
                 .with("PROXY", proxy)
                 .with("REPLICATEDLOG_URL", proxy)

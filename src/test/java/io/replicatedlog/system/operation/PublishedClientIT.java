@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program whose only dependency is {@code replicated-log-client}: the jar and the POM of the build. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@OutsidePrograms
 @Gate
 class PublishedClientIT {
 

@@ -2,6 +2,7 @@ package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Replaces every machine of a cluster with the commands of {@code docs/operations.md}, while a client appends. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Alone
 class ReplaceMachinesIT {
 
     private static final Pattern COMMANDS =
@@ -35,7 +37,7 @@ class ReplaceMachinesIT {
     @Test
     void shouldReplaceEveryMachineUnderLoadWithoutLosingAnAppend() throws Exception {
         String commands = commands();
-        try (LibertyCluster old = LibertyCluster.start("replaced", 2, Map.of("REPLICATEDLOG_FAILOVER", ""))) {
+        try (LibertyCluster old = LibertyCluster.start("replaced", 2, Map.of())) {
             List<LibertyNode> members = new CopyOnWriteArrayList<>(old.nodes());
             List<LibertyNode> fresh = new ArrayList<>();
             try (Appending appending = new Appending(members)) {

@@ -2,7 +2,7 @@ package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.system.fixture.SideBySide;
+import io.replicatedlog.system.fixture.Alone;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the start of {@code docs/security.md} with the jar, and then the other pages that need TLS and tokens. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class SecureManualIT {
 
     @TempDir
@@ -123,14 +123,7 @@ class SecureManualIT {
         bash.environment().clear();
         bash.environment()
                 .putAll(Map.of(
-                        "PATH",
-                        folder.resolve("bin") + ":/usr/bin:/bin",
-                        "HTTP_HOST",
-                        "127.0.0.1",
-                        "REPLICATEDLOG_WARM_UP",
-                        "off",
-                        "SCRIPT",
-                        script));
+                        "PATH", folder.resolve("bin") + ":/usr/bin:/bin", "HTTP_HOST", "127.0.0.1", "SCRIPT", script));
         new Recipe("timeout 180 bash -euo pipefail -c \"$SCRIPT\" || { tail -n 30 ./*.log; exit 1; }", output)
                 .cook(bash);
     }

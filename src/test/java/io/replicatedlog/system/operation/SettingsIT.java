@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Alone
 class SettingsIT {
 
     private static final String APPEND = "/api/v1/append";
@@ -55,7 +57,7 @@ class SettingsIT {
 
     @BeforeAll
     static void storeWithTheDefaults() {
-        cluster = LibertyCluster.start("settings", 1, Map.of("REPLICATEDLOG_QUORUM", "1"));
+        cluster = LibertyCluster.start("settings", 1, LibertyCluster.fixedPrimary(Map.of("REPLICATEDLOG_QUORUM", "1")));
         for (int i = 0; i < 3; i++) {
             assertThat(cluster.primary().client().append(OLD, 2).json().getInt("w"))
                     .isEqualTo(2);

@@ -14,8 +14,8 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
-import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The shop and the connector on Liberty, run by the commands of the shop's page. The tests share the servers, in their order. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SideBySide
+@Alone
 class ShopIT {
 
     private static final int ORDERS = 5_000;
@@ -452,8 +452,8 @@ class ShopIT {
         bash.environment().put("BASE_PORT", Integer.toString(LOG_PORT));
         bash.environment().put("SHOP_PORT", Integer.toString(SHOP_PORT));
         bash.environment().put("CLUSTER_DIRECTORY", FILES.toString());
-        bash.environment().put("JVM_ARGS", LibertyNode.startsFast());
-        bash.environment().put("WLP_SKIP_BOOTSTRAP_AGENT", "1"); // see scripts/warm-caches
+        bash.environment().put("JVM_ARGS", LibertyNode.QUICK_COMPILER);
+        bash.environment().put("WLP_SKIP_BOOTSTRAP_AGENT", "1"); // for the shop's servers
         bash.environment().put("CLIENT_AUTHENTICATION", "jwt");
         bash.environment().put("MP_JWT_VERIFY_ISSUER", Tokens.ISSUER);
         bash.environment().put("MP_JWT_VERIFY_PUBLICKEY_LOCATION", KEY.toString());

@@ -3,6 +3,7 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The traces of appends that a collector receives. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class TracingIT {
 
     private static final int SECONDARIES = 2;
@@ -34,7 +36,7 @@ class TracingIT {
     @BeforeAll
     static void startCluster() {
         collector = new TraceCollector();
-        cluster = LibertyCluster.start("tracing", SECONDARIES, collector.environment());
+        cluster = LibertyCluster.start("tracing", SECONDARIES, LibertyCluster.fixedPrimary(collector.environment()));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that README's first session and the commands of the tutorial give the documented output. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@Alone
 class TutorialIT {
 
     private static final int PORT = 18_920;
@@ -87,8 +89,7 @@ class TutorialIT {
                 .put("CLUSTER_DIRECTORY", checkout.resolve("target/cluster").toString());
         bash.environment().merge("PATH", bin.toString(), (path, first) -> first + ":" + path);
         bash.environment().put("CURL_HOME", checkout.toString());
-        bash.environment().put("JVM_ARGS", LibertyNode.startsFast());
-        bash.environment().put("REPLICATEDLOG_WARM_UP", "off");
+        bash.environment().put("JVM_ARGS", LibertyNode.QUICK_COMPILER);
         return bash;
     }
 }

@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.Seeds;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
 import io.replicatedlog.system.fixture.Program;
@@ -33,6 +35,8 @@ import org.junit.jupiter.api.io.TempDir;
  * the events of each order. {@code -Dseeds.first} chooses other faults.
  */
 @Timeout(1_200)
+@Alone
+@OutsidePrograms
 class DatabaseFaultsIT {
 
     private static final int EVENTS = Integer.getInteger("postgres.events", 100_000);

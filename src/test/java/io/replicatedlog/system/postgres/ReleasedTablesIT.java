@@ -6,12 +6,12 @@ import io.replicatedlog.Gate;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.released.ReleasedList;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
-import io.replicatedlog.system.fixture.SideBySide;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,12 +30,12 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The jar continues the outbox and the mirror of a release; {@code src/test/released/README.md} describes their rows. */
-@Gate
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@SideBySide
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
 @EnumSource(value = Release.class, from = "WITH_TABLES")
+@Alone
+@Gate
 class ReleasedTablesIT {
 
     /** The recorded rows grow older, so the default age would delete them. */

@@ -5,6 +5,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.orders;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Both commands after a restore of the log, on one node. {@link DatabaseFaultsIT} restores three. */
 @Timeout(600)
+@Alone
 class RestoredLogIT {
 
     @Test

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -48,6 +49,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * more node runs on the newest Java under {@code /usr/lib/jvm}, or on that of {@code OTHER_JAVA_HOME}. It also sends its own
  * log lines with OTLP, and keeps invalid events by its setting.
  */
+@Alone
 @Gate
 class BodiesIT extends SharedCluster.HealedBeforeEach {
 
@@ -114,7 +116,6 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
             "/api/v1/internal/channel/acknowledgements",
             "/api/v1/internal/channel/batches",
             "/api/v1/internal/read-index",
-            "/api/v1/internal/warm-up",
             "/api/test/clean");
 
     private static Optional<Path> otherJava;
@@ -123,12 +124,11 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
     @BeforeAll
     static void startOtherNode() throws IOException {
         otherJava = otherJava();
-        other = LibertyCluster.coldNode(
+        other = LibertyCluster.node(
                 "bodies",
                 "other",
                 Map.of(
                         "JAVA_HOME", otherJava.map(Path::toString).orElse(System.getProperty("java.home")),
-                        "JVM_ARGS", "-XX:TieredStopAtLevel=1",
                         "REPLICATEDLOG_TESTING_API_ENABLED", "true",
                         "REPLICATEDLOG_INGEST_INVALID", "keep",
                         "TELEMETRY", "on",

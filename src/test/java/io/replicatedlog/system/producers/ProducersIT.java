@@ -4,14 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
@@ -42,7 +43,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real programs send through a secondary, with TLS and a token, and with the configurations of the manual. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@SideBySide
+@Alone
+@OutsidePrograms
 class ProducersIT {
 
     private static final Pattern BLOCK = Pattern.compile("```(\\w+)\n(.*?)```", Pattern.DOTALL);
@@ -75,8 +77,6 @@ class ProducersIT {
                 "producers",
                 2,
                 Map.of(
-                        "REPLICATEDLOG_FAILOVER",
-                        "automatic",
                         "REPLICATEDLOG_CLUSTER_SECRET",
                         "a-secret-of-the-cluster",
                         "CLIENT_AUTHENTICATION",

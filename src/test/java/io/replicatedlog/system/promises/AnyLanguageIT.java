@@ -10,8 +10,10 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.KeyStores;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Consumers in Java, Python and the shell, with TLS and limited tokens. Each asks a secondary first. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
 class AnyLanguageIT {
 
     private final List<Program> running = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The testing API, and replication to secondaries that it brings into unusual states. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class ApiForTestsIT extends SharedCluster.HealedBeforeEach {
 
     @Test

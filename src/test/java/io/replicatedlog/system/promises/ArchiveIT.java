@@ -3,10 +3,12 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Bucket;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Metrics;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -28,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Archives of a log with TLS and tokens. The commands reach only a secondary. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
 class ArchiveIT {
 
     private static final String BACKUP = "log-backup";

@@ -12,10 +12,12 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The commands of {@code audit} in the jar, against a dishonest operator and against faults of the auditor's machine. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
+@Alone
+@OutsidePrograms
 class AuditIT {
 
     private static final String PROGRAM = "'" + System.getProperty("java.home")
@@ -81,7 +85,7 @@ class AuditIT {
 
     @Test
     void shouldNameWhatAnOperatorHasChanged() throws Exception {
-        try (LibertyCluster cluster = LibertyCluster.start("audit", 1, Map.of())) {
+        try (LibertyCluster cluster = LibertyCluster.start("audit", 1, LibertyCluster.fixedPrimary(Map.of()))) {
             String primary = cluster.primary().url();
             String secondary = cluster.secondary(1).url();
             urls = primary + "," + secondary;

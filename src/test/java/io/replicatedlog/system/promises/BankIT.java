@@ -15,9 +15,9 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.StreamInfo;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
-import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.promises.Bank.Booking;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An application on streams and the Java client: a {@link Bank} in its own process, and its {@link Balances}. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class BankIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);
@@ -65,7 +65,6 @@ class BankIT {
                 "bank",
                 2,
                 Map.of(
-                        "REPLICATEDLOG_FAILOVER", "automatic",
                         "REPLICATEDLOG_TESTING_API_ENABLED", "true",
                         "REPLICATEDLOG_SEGMENT_BYTES", "20000"));
     }

@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** Channels between real nodes carry the small batches, and open again after each fault. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
+@Gate
 class ChannelIT {
 
     private static final String OLD_SECRET = "the-old-secret-of-the-cluster";
@@ -41,7 +42,8 @@ class ChannelIT {
         cluster = LibertyCluster.start(
                 "channel",
                 2,
-                Map.of("REPLICATEDLOG_TESTING_API_ENABLED", "true", "REPLICATEDLOG_CLUSTER_SECRET", OLD_SECRET));
+                LibertyCluster.fixedPrimary(Map.of(
+                        "REPLICATEDLOG_TESTING_API_ENABLED", "true", "REPLICATEDLOG_CLUSTER_SECRET", OLD_SECRET)));
         primary = cluster.primary().client();
         secondary = cluster.secondary(1);
     }
@@ -57,7 +59,6 @@ class ChannelIT {
         awaitChannels(primary, 3);
     }
 
-    @Gate
     @Test
     void shouldSendOnlyLargeBatchesInSingleCalls() {
         assertThat(singleCalls(primary, "x".repeat(20_000), 3)).isGreaterThanOrEqualTo(2L * APPENDS);
@@ -65,7 +66,6 @@ class ChannelIT {
         assertThat(secondary.client().messages()).isEqualTo(primary.messages());
     }
 
-    @Gate
     @Test
     void shouldStoreNothingUnderTheBlock() {
         block(true);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * with each write concern, and compare what the nodes hold. No step waits for the cluster to settle.
  */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Alone
 @Gate
 class CleanBetweenTestsIT {
 
@@ -40,10 +42,10 @@ class CleanBetweenTestsIT {
         cluster = LibertyCluster.start(
                 "clean",
                 2,
-                Map.of(
+                LibertyCluster.fixedPrimary(Map.of(
                         "REPLICATEDLOG_TESTING_API_ENABLED", "true",
                         "HEALTHCHECK_PERIOD_MILLISECOND", String.valueOf(PERIOD_MS),
-                        "REQUEST_TIMEOUT_MILLISECONDS", "100"));
+                        "REQUEST_TIMEOUT_MILLISECONDS", "100")));
     }
 
     @AfterAll

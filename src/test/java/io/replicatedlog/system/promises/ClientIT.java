@@ -8,6 +8,7 @@ import io.replicatedlog.client.Appended;
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.NumberReader;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * One Java client appends numbers and another one follows them, while the primary is killed, frozen, and transfers its leadership:
  * {@code -Dclient.rounds=20} for twenty times each.
  */
+@Alone
 class ClientIT {
 
     private static final int ROUNDS = Integer.getInteger("client.rounds", 1);
@@ -41,7 +43,7 @@ class ClientIT {
     void shouldAppendAndFollowEachNumberOnceWhilePrimariesFail() {
         NumberReader reader = new NumberReader();
         Queue<CompletableFuture<Appended>> refusals = new ConcurrentLinkedQueue<>();
-        try (LibertyCluster cluster = LibertyCluster.start("client", 2, Map.of("REPLICATEDLOG_FAILOVER", "automatic"));
+        try (LibertyCluster cluster = LibertyCluster.start("client", 2, Map.of());
                 LogClient appending = client(cluster);
                 LogClient following = client(cluster);
                 NumberWriter writer = NumberWriter.start(number -> append(appending, number, refusals))) {

@@ -2,7 +2,6 @@ package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.Download;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Every condition and key against every route that appends, at the primary and at a secondary: it is checked, or refused. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@Gate
 class ConditionsIT extends SharedCluster.HealedBeforeEach {
 
     private static final String JSON = "application/json";

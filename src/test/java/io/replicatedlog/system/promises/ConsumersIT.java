@@ -3,7 +3,6 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.LogClient;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Consumers whose client knows only a secondary. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Gate
 class ConsumersIT extends SharedCluster.HealedBeforeEach {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -35,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command {@code consume} and a real web service through deployments and crashes, with TLS and limited tokens. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
 class DeployedConsumerIT {
 
     private static final int ORDERS = 10_000;

@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.RocksStore;
 import io.replicatedlog.system.faults.ForceFaults;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
+@Alone
+@OutsidePrograms
 class DiskTroubleIT {
 
     @TempDir
@@ -154,7 +158,8 @@ class DiskTroubleIT {
         try (LibertyCluster cluster = LibertyCluster.start(
                 "disk-hangs",
                 2,
-                Map.of("REPLICATEDLOG_DISK_TIMEOUT_MS", "1000", "REQUEST_TIMEOUT_MILLISECONDS", "1000"))) {
+                LibertyCluster.fixedPrimary(
+                        Map.of("REPLICATEDLOG_DISK_TIMEOUT_MS", "1000", "REQUEST_TIMEOUT_MILLISECONDS", "1000")))) {
             LogClient primary = cluster.primary().client();
             assertThat(primary.append("before", 3).status()).isEqualTo(200);
 

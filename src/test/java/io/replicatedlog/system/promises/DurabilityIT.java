@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
@@ -16,9 +17,10 @@ import org.junit.jupiter.api.Timeout;
 
 /** Acknowledged entries survive when nodes are killed under load and restart with or without their files. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
+@Gate
 class DurabilityIT extends SharedCluster.HealedBeforeEach {
 
-    @Gate
     @Test
     void shouldKeepAcknowledgedEntriesWhenAllNodesAreKilledAtOnce() {
         long epoch = epoch();
@@ -37,7 +39,6 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
         assertThat(epoch()).isGreaterThan(epoch);
     }
 
-    @Gate
     @Test
     void shouldCopyTheLogOfTheSecondariesWhenThePrimaryLosesItsDisk() {
         try (Load load = Load.start(primary)) {

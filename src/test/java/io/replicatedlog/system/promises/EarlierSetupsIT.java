@@ -1,7 +1,7 @@
 package io.replicatedlog.system.promises;
 
 import io.replicatedlog.released.Release;
-import io.replicatedlog.system.fixture.SideBySide;
+import io.replicatedlog.system.fixture.Alone;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The setups of the releases before the last one. */
-@SideBySide
 @ParameterizedClass
 @MethodSource("releases")
+@Alone
 class EarlierSetupsIT extends ReleasedSetupContract {
 
     @Parameter

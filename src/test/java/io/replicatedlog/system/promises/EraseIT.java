@@ -3,7 +3,6 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Position;
@@ -27,7 +26,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients see of an erasure, at a secondary. */
 @ExtendWith(SharedCluster.class)
-@Gate
 class EraseIT {
 
     private static LibertyCluster cluster;

@@ -18,6 +18,7 @@ import io.replicatedlog.client.consumer.ConsumerStatus;
 import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.time.Instant;
 import java.util.List;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Erasures as the Java client, its followers and its consumers see them, through a secondary. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
+@OutsidePrograms
 class ErasingClientIT {
 
     private final List<String> received = new CopyOnWriteArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.KeyedWriter;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.Timeout;
 /** Automatic fail-over: any node can become the primary. The nodes have the configuration of releases without fail-over. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Alone
+@Gate
 class FailoverIT {
 
     private static final Duration SOON = Duration.ofSeconds(30);
@@ -37,7 +40,7 @@ class FailoverIT {
 
     @BeforeAll
     static void startCluster() {
-        cluster = LibertyCluster.start("failover", 2, Map.of("REPLICATEDLOG_FAILOVER", ""));
+        cluster = LibertyCluster.start("failover", 2, Map.of());
     }
 
     @AfterAll
@@ -51,7 +54,6 @@ class FailoverIT {
         awaitSameLogs();
     }
 
-    @Gate
     @Test
     void shouldAcceptAppendsOnEveryNode() {
         for (LibertyNode node : cluster.nodes()) {
@@ -64,7 +66,6 @@ class FailoverIT {
         assertThat(bad.problem()).isEqualTo("invalid-write-concern");
     }
 
-    @Gate
     @Test
     void shouldShowALinearizableReadOnEachNodeWhatAMajorityHolds() {
         for (LibertyNode node : cluster.nodes()) {
@@ -84,7 +85,6 @@ class FailoverIT {
     }
 
     /** Runs once in a build, or as often as {@code -Dfailovers=100} says. */
-    @Gate
     @Test
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void shouldElectANewPrimaryWhenThePrimaryIsKilledUnderLoad() {
@@ -113,7 +113,6 @@ class FailoverIT {
         }
     }
 
-    @Gate
     @Test
     void shouldReplaceAFrozenPrimary() {
         LibertyNode frozen = leader();
@@ -137,7 +136,6 @@ class FailoverIT {
         assertThat(frozen.log()).contains("No longer primary");
     }
 
-    @Gate
     @Test
     void shouldFailNoRequestWithAKeyThroughAKillAHangAStopAndAPromotion() {
         LibertyNode frozen = leader();
@@ -172,7 +170,6 @@ class FailoverIT {
         }
     }
 
-    @Gate
     @Test
     void shouldNotCreateANewLogOnAWipedNode() {
         LibertyNode first = cluster.primary();
@@ -217,7 +214,6 @@ class FailoverIT {
         assertThat(awaitSameLogs()).contains("by two");
     }
 
-    @Gate
     @Test
     void shouldTransferLeadershipToThePromotedNode() {
         LibertyNode before = leader();
@@ -261,7 +257,6 @@ class FailoverIT {
     }
 
     /** Runs last, because it leaves two nodes dead. */
-    @Gate
     @Test
     @Order(Order.DEFAULT + 1)
     void shouldNotPromoteADeadNodeAndBecomeReadOnlyWhenTwoOfThreeNodesAreDown() {
@@ -281,7 +276,6 @@ class FailoverIT {
         assertThat(alone.client().get("/health/live").status()).isEqualTo(200);
     }
 
-    @Gate
     @Test
     void shouldAnswerAForwardedAppendWhenAHangingPrimaryCanGetNoSuccessor() {
         LibertyNode primary = leader();

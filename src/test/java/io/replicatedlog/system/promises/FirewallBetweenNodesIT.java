@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.faults.FaultyLink;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.Pause;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three nodes with TLS and tokens, behind firewalls that forget a connection after 10 s of silence and tell neither side. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class FirewallBetweenNodesIT {
 
     private static final Duration FORGETS_AFTER = Duration.ofSeconds(10);

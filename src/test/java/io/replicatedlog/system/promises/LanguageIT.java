@@ -2,10 +2,10 @@ package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node finds its log after the language of the machine has changed, also to one with other digits. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class LanguageIT {
 
     /** Larger than a segment: each message starts a new file, whose name has digits. */
@@ -26,9 +26,9 @@ class LanguageIT {
 
     @Test
     void shouldFindItsLogInEveryLanguage() {
-        String arabic = LibertyNode.startsFast() + " -Duser.language.format=ar -Duser.country.format=EG";
+        String arabic = LibertyNode.QUICK_COMPILER + " -Duser.language.format=ar -Duser.country.format=EG";
         try (LibertyNode first = node("arabic", arabic);
-                LibertyNode second = node("english", LibertyNode.startsFast());
+                LibertyNode second = node("english", LibertyNode.QUICK_COMPILER);
                 LibertyNode third = node("arabic-again", arabic)) {
             second.advertise(first.url());
             third.advertise(first.url());

@@ -9,6 +9,7 @@ import io.replicatedlog.Gate;
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -23,15 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data and backups of every release: a node of this release opens them and appends to them. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Alone
+@Gate
 class LastReleaseIT {
 
     /** The public fields of an entry; the stream is empty for none. */
@@ -70,7 +71,6 @@ class LastReleaseIT {
     @TempDir
     private Path auditor;
 
-    @Gate
     @ParameterizedTest
     @EnumSource(names = {"BEFORE_STREAMS", "WITH_STREAMS"})
     void shouldOpenAndExtendTheDataAndTheBackupOfARelease(Release release) throws IOException {
@@ -100,25 +100,9 @@ class LastReleaseIT {
         }
     }
 
-    /** The first and the last release with consumers. */
-    static Stream<Release> inTheGate() {
-        return Stream.of(Release.WITH_CONSUMERS, Release.last());
-    }
-
-    static Stream<Release> between() {
-        return Release.WITH_ERASURES.andLater().filter(release -> release != Release.last());
-    }
-
-    @ParameterizedTest
-    @MethodSource("between")
-    void shouldContinueThoseOfTheReleasesBetween(Release release) throws Exception {
-        shouldContinueTheStreamsTheConsumerAndTheEvidenceOfARelease(release);
-    }
-
     /** {@code StoredDataTest} restores the backups of these releases. */
-    @Gate
     @ParameterizedTest
-    @MethodSource("inTheGate")
+    @EnumSource(from = "WITH_CONSUMERS")
     void shouldContinueTheStreamsTheConsumerAndTheEvidenceOfARelease(Release release) throws Exception {
         RecordedData data = new RecordedData(release);
         List<Entry> entries =

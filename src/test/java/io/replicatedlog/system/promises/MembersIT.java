@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** Changes of the members while the log runs: three nodes start it, one node dies and is replaced, and the primary is removed. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Alone
 class MembersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -31,7 +33,7 @@ class MembersIT {
 
     @BeforeAll
     static void start() {
-        cluster = LibertyCluster.start("members", 2, Map.of("REPLICATEDLOG_FAILOVER", ""));
+        cluster = LibertyCluster.start("members", 2, Map.of());
         fourth = LibertyCluster.node("members", "fourth", Map.of("APP_MODE", "SECONDARY"))
                 .launch()
                 .awaitReady();

@@ -3,9 +3,9 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A cluster that keeps its log only in memory: restarted nodes copy the log from the running nodes. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class MemoryStorageIT {
 
     @Test

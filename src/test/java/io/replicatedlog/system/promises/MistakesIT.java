@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An administrator gives each destroying command a wrong argument, on nodes with the settings of the page on production. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Alone
 class MistakesIT {
 
     private static final Duration SOON = Duration.ofSeconds(90);

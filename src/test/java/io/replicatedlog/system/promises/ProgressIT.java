@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.faults.FaultyLink;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode.Place;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Progress reports of long operations: the remaining entries and the remaining time. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class ProgressIT {
 
     private static final int BATCH = 10;
@@ -32,7 +32,8 @@ class ProgressIT {
         List<FaultyLink> links = new ArrayList<>();
         LibertyCluster prepared = LibertyCluster.prepare(
                 "progress",
-                Map.of("REPLICATEDLOG_QUORUM", "1", "REPLICATEDLOG_MAX_BATCH_ENTRIES", String.valueOf(BATCH)),
+                LibertyCluster.fixedPrimary(
+                        Map.of("REPLICATEDLOG_QUORUM", "1", "REPLICATEDLOG_MAX_BATCH_ENTRIES", String.valueOf(BATCH))),
                 Collections.nCopies(2, Place.LOOPBACK),
                 url -> {
                     links.add(new FaultyLink(url));

@@ -3,11 +3,11 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An audit trail outlives its administrator's mistake, on three nodes with TLS and tokens. Each command has the smallest role. */
 @Timeout(value = 12, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class ProtectedTrailIT {
 
     private static final String ADMIN = "log-admin";

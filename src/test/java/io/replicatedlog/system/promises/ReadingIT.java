@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.EventClient.Event;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of pages, waiting reads, subscriptions, and the entries that each read level shows. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 @Gate
 class ReadingIT {
 
@@ -50,14 +52,14 @@ class ReadingIT {
         cluster = LibertyCluster.start(
                 "reading",
                 1,
-                Map.of(
+                LibertyCluster.fixedPrimary(Map.of(
                         "REPLICATEDLOG_TESTING_API_ENABLED",
                         "true",
                         // A node with blocked replication is not live; the primary still accepts appends.
                         "REPLICATEDLOG_QUORUM",
                         "1",
                         "REPLICATEDLOG_MAX_SUBSCRIBERS",
-                        Integer.toString(MAX_SUBSCRIBERS)));
+                        Integer.toString(MAX_SUBSCRIBERS))));
     }
 
     @BeforeEach

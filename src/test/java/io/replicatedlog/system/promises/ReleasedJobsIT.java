@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,10 +29,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The jar continues a release's evidence of chosen streams, its archives, and its consumers. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-@SideBySide
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
 @EnumSource(value = Release.class, from = "WITH_PACKAGES")
+@Alone
 class ReleasedJobsIT {
 
     private static final String VERIFY = "audit verify chosen --verifier chosen-verifier.txt";

@@ -57,7 +57,6 @@ abstract class ReleasedSetupContract {
                 .with("HTTPS_PORT", Integer.toString(port))
                 .with("REPLICATEDLOG_NODES", url)
                 .with("REPLICATEDLOG_ADVERTISED_URL", url)
-                .with("REPLICATEDLOG_WARM_UP", "off")
                 .with("JAVA_TOOL_OPTIONS", "-Duser.home=" + folder)
                 .start();
         await().atMost(Duration.ofMinutes(3)).until(() -> node.printed().contains("CWWKF0011I"));

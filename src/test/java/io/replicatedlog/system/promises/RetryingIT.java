@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Retried appends with an idempotency key, and conditional appends that expect an end offset. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 @Gate
 class RetryingIT extends SharedCluster.HealedBeforeEach {
 

@@ -7,15 +7,14 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.Gate;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.released.Release;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.ChannelUse;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient.Answer;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,14 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rolling upgrade: nodes of a recorded release and of this one form a cluster, with either of them as the primary. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
+@Gate
 class RollingUpgradeIT {
 
     private static final List<String> WATCHED =
@@ -52,18 +51,12 @@ class RollingUpgradeIT {
     /** The expected messages of each stream. */
     private final Map<String, List<String>> streams = Map.of(ORDER, new ArrayList<>(), STOCK, new ArrayList<>());
 
-    @Gate
-    @Test
-    void shouldFormAClusterWithANodeOfTheLastReleaseInEitherRole() throws IOException {
-        shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release.last());
-    }
-
-    static Stream<Release> earlierReleases() {
-        return Stream.of(Release.values()).filter(release -> release != Release.last());
+    static Stream<Release> releases() {
+        return Boolean.getBoolean("releases.onlyLast") ? Stream.of(Release.last()) : Stream.of(Release.values());
     }
 
     @ParameterizedTest
-    @MethodSource("earlierReleases")
+    @MethodSource("releases")
     void shouldFormAClusterWithANodeOfAReleaseInEitherRole(Release release) throws IOException {
         Map<String, String> released = LastRelease.build(release);
         String cluster = "upgrade-" + release;
@@ -72,7 +65,7 @@ class RollingUpgradeIT {
                         "updated",
                         LibertyCluster.with(
                                 PATIENT, Map.of("APP_MODE", "SECONDARY", "REPLICATEDLOG_PROTECT", "audit-*")));
-                LibertyNode old = LibertyCluster.coldNode(
+                LibertyNode old = LibertyCluster.node(
                         cluster,
                         "old",
                         LibertyCluster.with(
@@ -222,9 +215,7 @@ class RollingUpgradeIT {
     /** Restarts a node of a release with this version, on the same data. */
     private static void upgrade(LibertyNode node) {
         node.stop();
-        node.configure(Map.of(
-                "WLP_USER_DIR",
-                Path.of("target/liberty/wlp/usr").toAbsolutePath().toString()));
+        node.configure(Map.of("WLP_USER_DIR", ""));
         node.launch().awaitReady();
     }
 

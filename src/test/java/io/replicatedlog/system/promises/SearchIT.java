@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.Gate;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
+import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
 import io.replicatedlog.system.fixture.SharedSecuredCluster;
@@ -40,6 +42,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Filters and exports at a secondary, with TLS and tokens. */
 @Timeout(240)
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
+@OutsidePrograms
+@Gate
 class SearchIT {
 
     private record Event(long offset, String stream, String by, String type, String to) {}
@@ -128,7 +133,6 @@ class SearchIT {
         events.removeIf(event -> event.offset() < 500 || event.offset() < 1_500 && "order-1".equals(event.stream()));
     }
 
-    @Gate
     @Test
     void shouldSelectTheSameEntriesInEveryKindOfReadAlsoAfterAnErasureAndATrim() {
         fill();

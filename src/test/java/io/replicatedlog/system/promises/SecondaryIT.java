@@ -10,11 +10,11 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.protocol.Batch;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
-import io.replicatedlog.system.fixture.SideBySide;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Replicate calls to a single secondary, including calls that do not come from a primary. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 @Gate
 class SecondaryIT {
 

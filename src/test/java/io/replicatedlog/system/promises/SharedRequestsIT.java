@@ -2,7 +2,6 @@ package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Independent appends in one request, on real nodes. The simulation checks their order through fail-overs. */
-@Gate
 class SharedRequestsIT extends SharedCluster.HealedBeforeEach {
 
     @Test

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 /** The answers that clients get when their node stops, as in every rolling update. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Alone
 class StoppedNodeIT {
 
     /** The server cuts connections 10 s after the signal to stop. */
@@ -49,7 +51,7 @@ class StoppedNodeIT {
 
     @BeforeAll
     static void startCluster() {
-        cluster = LibertyCluster.start("stopped", 2, Map.of());
+        cluster = LibertyCluster.start("stopped", 2, LibertyCluster.fixedPrimary(Map.of()));
     }
 
     @AfterAll

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.BitFlip;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Damaged files, and files in use by another process: the node reports them, and other nodes supply the damaged entries. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class StorageFailureIT extends SharedCluster.HealedBeforeEach {
 
     @Test

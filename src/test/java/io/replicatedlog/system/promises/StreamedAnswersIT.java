@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.BitFlip;
 import io.replicatedlog.system.fixture.Download;
 import io.replicatedlog.system.fixture.KeyStores;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Every streamed answer against every reason to give it up: the client gets everything, or sees a failure. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Alone
 class StreamedAnswersIT {
 
     private static final int TLS_PORT = 18_453;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.backup.Restore;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -32,6 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Named streams on real nodes. The simulation checks which entries are in a stream, and conditions. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Alone
+@Gate
 class StreamsIT extends SharedCluster.HealedBeforeEach {
 
     private static final String STREAMS = "/api/v1/streams/";
@@ -139,7 +142,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
-    @Gate
     @Test
     void shouldReadWaitForAndFollowAPrefix() {
         LogClient client = cluster.secondary(1).client();
@@ -159,7 +161,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
     }
 
     /** Nothing is stored, and the detail says what is allowed. */
-    @Gate
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '\'', textBlock = """
             /api/v1/streams/a%20b        | {"message":"a"}                                                              | invalid-stream
@@ -187,7 +188,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
-    @Gate
     @Test
     void shouldAppendToSeveralStreamsOrToNone() {
         LogClient client = cluster.secondary(1).client();
@@ -210,7 +210,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
                 .isEqualTo("both-2");
     }
 
-    @Gate
     @Test
     void shouldStoreARepeatedAppendOnceAndRefuseItsKeyForAnotherStream() {
         LogClient client = cluster.secondary(1).client();
@@ -231,7 +230,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
                 .build();
     }
 
-    @Gate
     @Test
     void shouldWakeTheReadersOfAStreamAlone() {
         LogClient client = cluster.secondary(1).client();
@@ -249,7 +247,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
-    @Gate
     @Test
     void shouldWaitForTheNewestEntryOfAnEmptyStream() {
         LogClient client = cluster.secondary(1).client();
@@ -262,7 +259,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
         assertThat(newest.join().body()).contains("\"message\":\"placed\"");
     }
 
-    @Gate
     @Test
     void shouldFollowFromTheNewestEntry() {
         LogClient client = cluster.primary().client();
@@ -280,7 +276,6 @@ class StreamsIT extends SharedCluster.HealedBeforeEach {
     }
 
     /** Trimmed entries of other streams do not matter to a reader. */
-    @Gate
     @Test
     void shouldContinueWhereAQuietStreamWasReadAfterATrim() {
         LogClient client = cluster.primary().client();

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * messages after the end offset at which it started.
  */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class ThreeNodesIT {
 
     /** A back-off longer than any test: replication that resumes in time was woken, and did not just retry by chance. */
@@ -42,7 +44,7 @@ class ThreeNodesIT {
 
     @BeforeAll
     static void startCluster() {
-        cluster = LibertyCluster.start("three-nodes", 2, SETTINGS);
+        cluster = LibertyCluster.start("three-nodes", 2, LibertyCluster.fixedPrimary(SETTINGS));
     }
 
     @BeforeEach

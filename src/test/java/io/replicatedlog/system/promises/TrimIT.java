@@ -3,7 +3,6 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -17,7 +16,6 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Trimming deletes the oldest entries on every node. {@link StreamsIT} restarts and refills trimmed nodes. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
-@Gate
 class TrimIT {
 
     @Test

@@ -3,10 +3,12 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.faults.Cuts;
 import io.replicatedlog.system.faults.FaultyLink;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
@@ -40,6 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A primary that is cut off from the other nodes, but not from its clients, states nothing about the log. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Alone
+@Gate
 class TrueAnswersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.faults.FaultyLink;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LibertyNode.Place;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A primary whose heartbeats arrive, but which the other nodes cannot call. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class UnreachablePrimaryIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
@@ -28,7 +30,7 @@ class UnreachablePrimaryIT {
 
     private final LibertyCluster cluster = LibertyCluster.prepare(
             "unreachable-primary",
-            Map.of("REQUEST_TIMEOUT_MILLISECONDS", "500"),
+            LibertyCluster.fixedPrimary(Map.of("REQUEST_TIMEOUT_MILLISECONDS", "500")),
             Collections.nCopies(3, Place.LOOPBACK),
             url -> link(url).url());
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Download;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Backups, lines and events leave out no entry, also at a secondary. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
+@Alone
 class WholeAnswersIT extends SharedCluster.HealedBeforeEach {
 
     @TempDir

@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Misconfigured clusters: a node that is not a member, and one node under two URLs. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
+@Alone
 class WrongClusterIT extends SharedCluster.HealedBeforeEach {
 
     /** Of the misconfigured primaries. */

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Access control of nodes with a cluster secret and authenticated clients, attacked at every entry point from outside. */
+@Alone
 class AccessControlIT {
 
     private static final String SECRET = "a-secret-of-the-cluster";
@@ -55,7 +57,7 @@ class AccessControlIT {
         cluster = LibertyCluster.prepare(
                 "access-control",
                 1,
-                Map.of(
+                LibertyCluster.fixedPrimary(Map.of(
                         "REPLICATEDLOG_CLUSTER_SECRET",
                         SECRET,
                         "CLIENT_AUTHENTICATION",
@@ -70,10 +72,8 @@ class AccessControlIT {
                         "realm_access.roles",
                         "REPLICATEDLOG_SUBJECT_ROLES",
                         "system:serviceaccount:shop:orders=log-reader",
-                        "REPLICATEDLOG_WARM_UP",
-                        "on",
                         "REPLICATEDLOG_MAX_MESSAGE_BYTES",
-                        Integer.toString(MAX_MESSAGE_BYTES)));
+                        Integer.toString(MAX_MESSAGE_BYTES))));
         cluster.restart();
         writer = cluster.primary().client().with(TOKENS.of("log-writer"));
         reader = cluster.primary().client().with(TOKENS.of("log-reader"));
@@ -96,12 +96,6 @@ class AccessControlIT {
         assertThat(reader.messages()).isEqualTo(before);
         assertThat(cluster.secondary(1).client().with(TOKENS.of("log-reader")).messages())
                 .isEqualTo(before);
-    }
-
-    @Test
-    void shouldWarmUpWithAccessControl() {
-        await().atMost(Duration.ofSeconds(90))
-                .until(() -> cluster.primary().log().contains("Warm-up finished"));
     }
 
     @Test

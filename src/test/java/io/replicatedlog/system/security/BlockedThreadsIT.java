@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.http.SlowSenders;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
@@ -54,6 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * clients go on. A new route or call that can wait for something outside the node gets a row in {@link #ways}.
  */
 @ExtendWith(SharedSecuredCluster.class)
+@Alone
 class BlockedThreadsIT {
 
     /** More than twice the normal number of threads. */

@@ -3,12 +3,12 @@ package io.replicatedlog.system.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import jakarta.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The steps of {@code docs/security.md#move-a-running-log-to-tls}, with two nodes; then the last member moves again. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class MoveToTlsIT {
 
     private static final String PLAIN_A = "http://localhost:18461";

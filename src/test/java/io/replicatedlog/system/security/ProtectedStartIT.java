@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -13,7 +14,6 @@ import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.PublicIssuer;
 import io.replicatedlog.system.fixture.RawHttp;
-import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code server run} with a secret, tokens and TLS: the node is protected and reachable or it exits, and it reveals no secret. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@SideBySide
+@Alone
 class ProtectedStartIT {
 
     private static final int HTTPS_PORT = 18_783;
@@ -96,7 +96,7 @@ class ProtectedStartIT {
         String password = Base64.getEncoder().encodeToString(encoded);
         Map<String, String> settings = Map.of(
                 "JVM_ARGS",
-                LibertyNode.startsFast() + " -Duser.language=tr -Duser.country=TR " + issuer.knownToJava(),
+                LibertyNode.QUICK_COMPILER + " -Duser.language=tr -Duser.country=TR " + issuer.knownToJava(),
                 "MP_JWT_VERIFY_PUBLICKEY_LOCATION",
                 issuer.url(),
                 "TLS_KEY_STORE_PASSWORD",

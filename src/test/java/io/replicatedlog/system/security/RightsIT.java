@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SecuredCluster;
@@ -38,7 +37,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Services with limited tokens cannot read or forge each other's entries, at the primary and at a secondary. */
 @ExtendWith(SharedSecuredCluster.class)
-@Gate
 class RightsIT {
 
     private static final String JSON = "application/json";

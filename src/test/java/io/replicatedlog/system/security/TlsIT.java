@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.ChannelUse;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** A primary without a plain port, a secondary whose certificate has its name, and one whose certificate has another name. */
+@Alone
 class TlsIT {
 
     private static final int PRIMARY_PORT = 18_443;
@@ -50,12 +52,7 @@ class TlsIT {
     @BeforeAll
     static void start() throws Exception {
         stores = new KeyStores(FILES.resolve("tls"));
-        secondary = node(
-                "secondary",
-                SECONDARY_PORT,
-                stores,
-                HERE,
-                Map.of("APP_MODE", "SECONDARY", "REPLICATEDLOG_WARM_UP", "on"));
+        secondary = node("secondary", SECONDARY_PORT, stores, HERE, Map.of("APP_MODE", "SECONDARY"));
         impostor = node("impostor", IMPOSTOR_PORT, stores, "dns:elsewhere", Map.of("APP_MODE", "SECONDARY"));
         primary = node(
                 "primary",
@@ -97,11 +94,6 @@ class TlsIT {
     @Test
     void shouldForwardOverTls() {
         assertThat(secondary.client().append("forwarded", 2).status()).isEqualTo(200);
-    }
-
-    @Test
-    void shouldWarmUpOverTls() {
-        await().atMost(Duration.ofSeconds(60)).until(() -> secondary.log().contains("Warm-up finished"));
     }
 
     @Test

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.released.Release;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
-import io.replicatedlog.system.fixture.SideBySide;
 import io.replicatedlog.system.fixture.Tokens;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** During a rolling upgrade, a limited token keeps its limits. Release 0.3.0 refuses it, and writers are recorded once that release is gone. */
-@SideBySide
+@Alone
 class UpgradeWithTokensIT {
 
     private final Tokens tokens = new Tokens();
@@ -117,8 +117,8 @@ class UpgradeWithTokensIT {
     }
 
     private LibertyNode old(Release release, LibertyNode secondary) throws IOException {
-        Map<String, String> released = LibertyCluster.with(secured(), LastRelease.build(release, "with-tokens"));
-        return LibertyCluster.coldNode(
+        Map<String, String> released = LibertyCluster.with(secured(), LastRelease.build(release));
+        return LibertyCluster.node(
                 "upgrade-with-tokens-" + release,
                 "old",
                 LibertyCluster.with(released, Map.of("APP_MODE", "PRIMARY", "SECONDARY_URLS", secondary.url())));
@@ -136,9 +136,7 @@ class UpgradeWithTokensIT {
 
     private static void upgrade(LibertyNode old) {
         old.stop();
-        old.configure(Map.of(
-                "WLP_USER_DIR",
-                Path.of("target/liberty/wlp/usr").toAbsolutePath().toString()));
+        old.configure(Map.of("WLP_USER_DIR", ""));
         old.launch().awaitReady();
     }
 

@@ -33,7 +33,7 @@ public final class DevelopmentNode implements AutoCloseable {
     private static final String SCRIPT = """
             exec 3<&0 </dev/null >&2
             trap '' HUP INT TERM
-            /bin/sh "$1" run replicated-log 3<&- &
+            /bin/sh "$1/bin/server" run replicated-log 3<&- &
             server=$!
             (read -r _ <&3; kill -9 $server) >/dev/null 2>&1 &
             wait $server 2>/dev/null
@@ -44,7 +44,7 @@ public final class DevelopmentNode implements AutoCloseable {
             """;
 
     /** The server of the image, which has no jar. */
-    private static final Path INSTALLED = Path.of("/opt/ol/wlp/bin/server");
+    private static final Path INSTALLED = Path.of("/opt/ol/wlp");
 
     private static final int POLL_MS = 100;
     private static final int ANSWER_MS = 5_000;
@@ -85,7 +85,7 @@ public final class DevelopmentNode implements AutoCloseable {
     }
 
     /** Otherwise another node on that port would be taken for this one. */
-    private static int free(InetAddress address, int port) throws IOException {
+    static int free(InetAddress address, int port) throws IOException {
         try (ServerSocket probe = new ServerSocket(port, 1, address)) {
             return probe.getLocalPort();
         } catch (IOException e) {
@@ -100,42 +100,26 @@ public final class DevelopmentNode implements AutoCloseable {
         }
         Path directory = Files.createTempDirectory("replicated-log-dev");
         Path jar = NodeProcess.jar();
-        Path script = Files.isDirectory(jar) ? INSTALLED : NodeHome.script(directory);
+        Path installation = Files.isDirectory(jar) ? INSTALLED : NodeHome.installation(directory);
         ProcessBuilder builder = new ProcessBuilder(
-                        "/bin/sh", "-c", SCRIPT, "replicated-log", script.toString(), directory.toString())
+                        "/bin/sh", "-c", SCRIPT, "replicated-log", installation.toString(), directory.toString())
                 .inheritIO()
                 .redirectInput(ProcessBuilder.Redirect.PIPE);
         Map<String, String> settings = builder.environment();
         settings.keySet()
                 .removeIf(name ->
                         !environment.containsKey(name) || IGNORED.matcher(name).matches());
-        settings.putAll(Map.of(
-                "JAVA_HOME",
-                System.getProperty("java.home"),
-                "WLP_OUTPUT_DIR",
-                directory.toString(),
-                "WLP_SKIP_BOOTSTRAP_AGENT",
-                "1",
-                "HTTP_HOST",
-                host,
-                "HTTP_PORT",
-                Integer.toString(port),
-                "UPDATE_TRIGGER",
-                "disabled",
-                "REPLICATEDLOG_ADVERTISED_URL",
-                url,
-                "REPLICATEDLOG_STORAGE",
-                "memory",
-                "REPLICATEDLOG_TESTING_API_ENABLED",
-                "true",
-                "REPLICATEDLOG_WARM_UP",
-                "off"));
+        configure(settings, directory);
+        settings.put("HTTP_HOST", host);
+        settings.put("HTTP_PORT", Integer.toString(port));
+        settings.put("REPLICATEDLOG_ADVERTISED_URL", url);
+        settings.put("REPLICATEDLOG_TESTING_API_ENABLED", "true");
         settings.putIfAbsent("LOG_LEVEL", "ERROR");
-        settings.merge("JVM_ARGS", "-XX:TieredStopAtLevel=1", (given, quick) -> quick + " " + given);
         try {
             if (!Files.isDirectory(jar)) {
                 NodeHome.unpack(jar, directory);
             }
+            new ServerCaches(installation).restore(directory);
             server = builder.start();
             return server;
         } catch (IOException e) {
@@ -145,6 +129,14 @@ public final class DevelopmentNode implements AutoCloseable {
                     .join();
             throw e;
         }
+    }
+
+    /** Adds the settings of a node that lives for a short time: its log is in memory, and Java does not optimize its code. */
+    static void configure(Map<String, String> settings, Path output) {
+        settings.put("JAVA_HOME", System.getProperty("java.home"));
+        settings.put("WLP_OUTPUT_DIR", output.toString());
+        settings.put("REPLICATEDLOG_STORAGE", "memory");
+        settings.merge("JVM_ARGS", "-XX:TieredStopAtLevel=1", (given, quick) -> quick + " " + given);
     }
 
     private static boolean acceptsAppends(String url) {

@@ -21,8 +21,8 @@ import java.util.regex.Pattern;
 final class Journal {
 
     private static final Pattern LINE = Pattern.compile("\\[\\d{4}-[^]]+] \\p{XDigit}{8} (\\S+) +([A-Z]) (.*)");
-    private static final Pattern OF_PLATFORM = Pattern.compile(
-            "(\\[AUDIT +] )?[A-Z]{4,8}\\d{4,6}[AI]: .*|Launching .*|\\d+ compiler directives added|.* Sharing is only supported .*");
+    private static final Pattern OF_PLATFORM =
+            Pattern.compile("(\\[AUDIT +] )?[A-Z]{4,8}\\d{4,6}[AI]: .*|Launching .*|.* Sharing is only supported .*");
 
     /** The priority of the last line, which its further lines keep; 0 if that line was left out. */
     private int priority = 6;

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 import java.util.HashSet;
@@ -28,6 +28,11 @@ final class NodeHome implements AutoCloseable {
 
     private static final String SERVER = "wlp/";
     private static final String KEY_STORES = SERVER + "usr/servers/replicated-log/resources/security";
+
+    /** The time of all files of the server. The {@link ServerCaches} are valid only for files with the times that they know. */
+    private static final FileTime MODIFIED = FileTime.fromMillis(1_767_225_600_000L);
+
+    private static final int BUFFER_BYTES = 256 * 1024;
 
     private final Path directory;
     private final FileChannel lock;
@@ -105,12 +110,9 @@ final class NodeHome implements AutoCloseable {
         return directory;
     }
 
-    Path script() {
-        return script(directory);
-    }
-
-    static Path script(Path directory) {
-        return directory.resolve(SERVER + "bin/server");
+    /** The server's folder in a directory that it was unpacked to. */
+    static Path installation(Path directory) {
+        return directory.resolve(SERVER);
     }
 
     /** Writes a file of arguments for Java. Unlike a command line, other users cannot read it. */
@@ -136,27 +138,25 @@ final class NodeHome implements AutoCloseable {
         }
     }
 
-    /** The directory for the server's own output; empty for its default. */
-    Optional<Path> output() {
-        return isOperators ? Optional.empty() : Optional.of(directory);
+    /** The default directory for the server's own output. */
+    Path output() {
+        return isOperators ? installation(directory).resolve("usr/servers") : directory;
     }
 
-    /**
-     * Makes the server's files equal to those in the jar, also after an interrupted start, or one of another version.
-     *
-     * @return a checksum of the files
-     */
-    String unpack(Path jar) throws IOException {
-        CRC32 version = new CRC32();
+    /** Makes the server's files equal to those in the jar, also after an interrupted start, or one of another version. */
+    void unpack(Path jar) throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
         Set<Path> wanted = new HashSet<>();
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 if (entry.getName().startsWith(SERVER) && !entry.isDirectory()) {
                     Path file = directory.resolve(entry.getName());
                     wanted.add(file);
-                    version.update((entry.getName() + entry.getCrc()).getBytes(StandardCharsets.UTF_8));
-                    if (!isEqual(file, entry)) {
-                        write(zip, entry, file);
+                    if (!isEqual(file, entry, buffer)) {
+                        write(zip, entry, file, buffer);
+                    }
+                    if (!MODIFIED.equals(Files.getLastModifiedTime(file))) {
+                        file.toFile().setLastModified(MODIFIED.toMillis()); // a failure only slows the start
                     }
                 }
             }
@@ -170,24 +170,33 @@ final class NodeHome implements AutoCloseable {
                 }
             }
         }
-        return Long.toHexString(version.getValue());
     }
 
-    private static boolean isEqual(Path file, ZipEntry entry) throws IOException {
+    private static boolean isEqual(Path file, ZipEntry entry, byte[] buffer) throws IOException {
         if (!Files.isRegularFile(file) || Files.size(file) != entry.getSize()) {
             return false;
         }
         try (CheckedInputStream in = new CheckedInputStream(Files.newInputStream(file), new CRC32())) {
-            in.transferTo(OutputStream.nullOutputStream());
+            copy(in, OutputStream.nullOutputStream(), buffer);
             return in.getChecksum().getValue() == entry.getCrc();
         }
     }
 
-    private static void write(ZipFile zip, ZipEntry entry, Path file) throws IOException {
+    private static void write(ZipFile zip, ZipEntry entry, Path file, byte[] buffer) throws IOException {
         Files.createDirectories(file.getParent());
         Files.deleteIfExists(file);
-        try (InputStream in = zip.getInputStream(entry)) {
-            Files.copy(in, file);
+        try (InputStream in = zip.getInputStream(entry);
+                OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
+            copy(in, out, buffer);
+        }
+    }
+
+    /** With one large buffer for all files: this process keeps the memory that it has used for as long as the node runs. */
+    private static void copy(InputStream in, OutputStream out, byte[] buffer) throws IOException {
+        for (int count = in.readNBytes(buffer, 0, buffer.length);
+                count > 0;
+                count = in.readNBytes(buffer, 0, buffer.length)) {
+            out.write(buffer, 0, count);
         }
     }
 

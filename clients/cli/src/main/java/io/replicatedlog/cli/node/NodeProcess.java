@@ -30,7 +30,7 @@ public final class NodeProcess {
     private static final int UNUSABLE_STORAGE = 74;
 
     /** The statuses of Java after SIGHUP, SIGINT and SIGTERM. */
-    private static final Set<Integer> STOPPED = Set.of(129, 130, 143);
+    static final Set<Integer> STOPPED = Set.of(129, 130, 143);
 
     /**
      * The shell becomes the server. Its standard input is a pipe from this process, which the system closes however this
@@ -40,14 +40,11 @@ public final class NodeProcess {
             exec 3<&0 </dev/null
             (trap '' HUP INT TERM; read -r _ <&3; kill -9 $$) >/dev/null 2>&1 &
             export JVM_ARGS="$2 ${JVM_ARGS-}"
-            exec /bin/sh "$1" run replicated-log $3 3<&-
+            exec /bin/sh "$1/bin/server" run replicated-log 3<&-
             """;
 
     /** Guarded by this; {@code null} before the start. */
     private Process server;
-
-    /** Guarded by this; empty if the operator has chosen the server's directory, which is then cleaned at each start. */
-    private Optional<ServerCaches> caches = Optional.empty();
 
     /** Guarded by this. Copies the output of the server; empty if the server writes to this process's own output. */
     private Optional<Thread> output = Optional.empty();
@@ -80,9 +77,11 @@ public final class NodeProcess {
         Runtime.getRuntime().addShutdownHook(stop);
         try (NodeHome home = NodeHome.claim(
                 environment, Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
-            String version = home.unpack(jar());
+            home.unpack(jar());
             System.out.println("The files of the server are in " + home.directory());
-            int status = node.start(home, version).waitFor();
+            Process server = node.start(home);
+            System.gc(); // NOPMD gives the heap back, because this process only waits from now on
+            int status = server.waitFor();
             node.awaitOutput();
             return status == 1 ? node.checkJava(home) : status;
         } catch (IOException e) {
@@ -117,22 +116,13 @@ public final class NodeProcess {
         }
     }
 
-    private synchronized Process start(NodeHome home, String version) throws IOException {
-        caches = home.output()
-                .filter(own -> !environment.containsKey("WLP_OUTPUT_DIR"))
-                .map(own -> new ServerCaches(own, version, environment));
-        if (caches.isPresent()) {
-            caches.get().prepare();
-        }
+    private synchronized Process start(NodeHome home) throws IOException {
+        Path installation = NodeHome.installation(home.directory());
+        String chosen = environment.getOrDefault("WLP_OUTPUT_DIR", "");
+        new ServerCaches(installation).restore(chosen.isEmpty() ? home.output() : FileNames.path(chosen));
         String options = options(ManagementFactory.getRuntimeMXBean().getInputArguments(), home);
         ProcessBuilder builder = new ProcessBuilder(
-                        "/bin/sh",
-                        "-c",
-                        SCRIPT,
-                        "replicated-log",
-                        home.script().toString(),
-                        options,
-                        caches.isPresent() ? "" : "--clean")
+                        "/bin/sh", "-c", SCRIPT, "replicated-log", installation.toString(), options)
                 .inheritIO()
                 .redirectInput(ProcessBuilder.Redirect.PIPE);
         // An inherited variable keeps its bytes, which Java may not be able to decode.
@@ -143,7 +133,9 @@ public final class NodeProcess {
         });
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().remove("WLP_USER_DIR"); // of another installation of Open Liberty
-        home.output().ifPresent(output -> builder.environment().putIfAbsent("WLP_OUTPUT_DIR", output.toString()));
+        if (chosen.isEmpty()) {
+            builder.environment().put("WLP_OUTPUT_DIR", home.output().toString());
+        }
         if (Journal.isOutput(environment)) {
             Process piped = builder.redirectOutput(ProcessBuilder.Redirect.PIPE)
                     .redirectErrorStream(true)
@@ -207,7 +199,6 @@ public final class NodeProcess {
             server.toHandle().destroy(); // Process.destroy would also close the pipe
             status = server.onExit().join().exitValue();
             awaitOutput();
-            caches.filter(any -> STOPPED.contains(server.exitValue())).ifPresent(ServerCaches::keep);
         }
         Runtime.getRuntime().halt(STOPPED.contains(status) ? 0 : status);
     }

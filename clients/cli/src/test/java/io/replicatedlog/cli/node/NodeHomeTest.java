@@ -26,13 +26,15 @@ class NodeHomeTest {
     void shouldReuseEqualFilesAndReplaceThoseOfAnotherVersion() throws IOException {
         Path server = folder.resolve(".replicated-log/node-8080/wlp");
         unpack(Map.of(), Map.of("wlp/same", "1", "wlp/changed", "1", "wlp/old", "1", "Main.class", "1"));
-        Files.setLastModifiedTime(server.resolve("same"), FileTime.fromMillis(0));
+        Path same = Files.createLink(folder.resolve("link"), server.resolve("same"));
+        Files.setLastModifiedTime(same, FileTime.fromMillis(0));
 
         unpack(Map.of(), Map.of("wlp/same", "1", "wlp/changed", "2"));
 
         assertThat(server.toFile().list()).containsExactlyInAnyOrder("same", "changed");
         assertThat(server.resolve("changed")).hasContent("2");
-        assertThat(Files.getLastModifiedTime(server.resolve("same")).toMillis()).isZero();
+        assertThat(Files.isSameFile(same, server.resolve("same"))).isTrue();
+        assertThat(Files.getLastModifiedTime(same)).isEqualTo(Files.getLastModifiedTime(server.resolve("changed")));
     }
 
     @Test

@@ -2,54 +2,135 @@ package io.replicatedlog.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
+/** {@code ShippedStartIT} checks that the server accepts the caches. */
 class ServerCachesTest {
 
+    private static final String TEXT = "platform/kernel.cache";
+    private static final String BINARY = "org.eclipse.osgi/framework.info.3";
+
     @TempDir
-    private Path output;
+    private Path folder;
 
-    private Path cached;
+    private Path installation;
+    private Path workArea;
 
+    /** The new path is so long that both bytes of a text's length change. */
     @BeforeEach
-    void runAndStop() throws IOException {
-        ServerCaches first = new ServerCaches(output, "1", Map.of());
-        first.prepare();
-        cached = Files.createFile(Files.createDirectories(output.resolve("replicated-log/workarea/platform"))
-                .resolve("feature.cache"));
-        first.keep();
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1, HTTP_PORT, 9090, true",
-        "1, CLIENT_AUTHENTICATION, jwt, true",
-        "2, HTTP_PORT, 8080, false",
-        "1, TLS, on, false",
-        "1, TELEMETRY, on, false",
-        "1, CORS_ALLOWED_ORIGINS, https://a.example, false"
-    })
-    void shouldKeepTheCachesOnlyForTheSameProgramAndFeatures(String version, String name, String value, boolean kept)
-            throws IOException {
-        new ServerCaches(output, version, Map.of(name, value)).prepare();
-
-        assertThat(Files.exists(cached)).isEqualTo(kept);
+    void buildAndInstallElsewhere() throws IOException {
+        Path built = Files.createDirectory(folder.toRealPath().resolve("built"));
+        workArea = folder.resolve("replicated-log/workarea");
+        Files.writeString(created(TEXT), "kernel=" + built + "/lib/kernel.jar");
+        Files.write(created(BINARY), binary(built));
+        Files.writeString(created("org.eclipse.osgi/8/data/variableCacheData"), "HTTP_PORT=1");
+        created(".sRunning");
+        new ServerCaches(built).save(folder);
+        installation = Files.move(built, built.resolveSibling("x".repeat(250)));
     }
 
     @Test
-    void shouldDeleteTheCachesAfterAKill() throws IOException {
-        new ServerCaches(output, "1", Map.of()).prepare();
+    void shouldReplaceTheWorkAreaOfAKilledServerWithCachesForThisPlace() throws IOException {
+        new ServerCaches(installation).restore(folder);
 
-        new ServerCaches(output, "1", Map.of()).prepare();
+        assertRestored();
+    }
 
-        assertThat(cached).doesNotExist();
+    @Test
+    void shouldRestoreAllOrNothingWhicheverByteIsDamaged() throws IOException {
+        Path archive = installation.resolve(ServerCaches.ARCHIVE);
+        byte[] intact = Files.readAllBytes(archive);
+        int refused = 0;
+        for (int i = 0; i < intact.length; i++) {
+            byte[] damaged = intact.clone();
+            damaged[i] ^= (byte) (1 << i % 8);
+            Files.write(archive, damaged);
+
+            new ServerCaches(installation).restore(folder);
+
+            if (cached().isEmpty()) {
+                refused++;
+            } else {
+                assertRestored();
+            }
+        }
+        assertThat(refused).isPositive();
+    }
+
+    @Test
+    void shouldEmptyTheWorkAreaWithoutCaches() throws IOException {
+        Files.delete(installation.resolve(ServerCaches.ARCHIVE));
+
+        new ServerCaches(installation).restore(folder);
+
+        assertThat(cached()).isEmpty();
+    }
+
+    @Test
+    void shouldUseNoCachesInAPathThatTheServerEscapes() throws IOException {
+        new ServerCaches(Files.move(installation, folder.resolve("my server"))).restore(folder);
+
+        assertThat(cached()).isEmpty();
+    }
+
+    @Test
+    void shouldLeaveTheWorkAreaOfARunningServerAlone() throws Exception {
+        List<String> before = cached();
+        try (FileChannel server = FileChannel.open(created(".sLock"), StandardOpenOption.WRITE)) {
+            server.lock();
+
+            Process second = new ProcessBuilder(
+                            System.getProperty("java.home") + "/bin/java",
+                            "--class-path=target/classes",
+                            ServerCaches.class.getName(),
+                            installation.toString(),
+                            folder.toString())
+                    .start();
+
+            assertThat(second.waitFor()).isZero();
+        }
+        assertThat(cached()).isEqualTo(before);
+    }
+
+    private void assertRestored() throws IOException {
+        assertThat(cached()).containsExactly(BINARY, TEXT);
+        assertThat(workArea.resolve(TEXT)).hasContent("kernel=" + installation + "/lib/kernel.jar");
+        assertThat(workArea.resolve(BINARY)).hasBinaryContent(binary(installation));
+    }
+
+    private List<String> cached() throws IOException {
+        try (Stream<Path> files = Files.walk(workArea)) {
+            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith(".sLock"))
+                    .map(file -> workArea.relativize(file).toString())
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private Path created(String name) throws IOException {
+        Files.createDirectories(workArea.resolve(name).getParent());
+        return Files.createFile(workArea.resolve(name));
+    }
+
+    private static byte[] binary(Path place) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            for (String prefix : List.of("", "kernel@reference:file:", "feature@reference:file:")) {
+                out.writeUTF(prefix + place + "/lib/bundle.jar");
+                out.writeLong(-2);
+            }
+        }
+        return bytes.toByteArray();
     }
 }

@@ -1,0 +1,111 @@
+package io.replicatedlog.system.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Program;
+import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The options and the caches with which the jar starts a node. {@code ShippedBenchmark} measures what they gain. */
+@Alone
+@Gate
+class ShippedStartIT {
+
+    @TempDir
+    private Path root;
+
+    private LibertyNode node;
+
+    @BeforeEach
+    void prepare() {
+        node = LibertyCluster.node("shipped-start", "node", LibertyCluster.NO_OPTIONS);
+        node.configure(Map.of("WLP_JAR_EXTRACT_ROOT", root.toString(), "WLP_OUTPUT_DIR", ""));
+    }
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    @Test
+    void shouldStartWithCachesAtFirstAndAfterAKillWithOtherSettings() throws IOException {
+        assertStarts(0, true);
+        assertThat(jcmd("VM.command_line")).contains("-XX:FreqInlineSize=70").doesNotContain("-javaagent");
+        assertThat(node.log()).doesNotContain("CompileCommand", "has no effect");
+        assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/environ")))
+                .contains("UPDATE_TRIGGER=disabled");
+        assertThat(node.client().get("/metrics").body())
+                .containsPattern("threadpool_size\\{mp_scope=\"vendor\",pool=\"Default_Executor\",} [1-9]")
+                .containsPattern("threadpool_activeThreads\\{mp_scope=\"vendor\",pool=\"Default_Executor\",} [1-9]");
+
+        node.kill();
+        node.configure(
+                Map.of("JVM_ARGS", "-XX:FreqInlineSize=99", "ACCESS_LOG", "true", "REPLICATEDLOG_WARM_UP", "on"));
+
+        assertStarts(1, true);
+        assertThat(jcmd("VM.flags")).contains("-XX:FreqInlineSize=99");
+        assertThat(node.log()).containsOnlyOnce("replicatedlog.warm-up has no effect");
+        await().until(() -> hasContent("access.log"));
+    }
+
+    @Test
+    void shouldStartWithDamagedCaches() throws IOException {
+        Path damaged = Files.copy(Path.of("target/replicated-log.jar"), root.resolve("damaged.jar"));
+        try (FileSystem jar = FileSystems.newFileSystem(damaged)) {
+            byte[] caches = Files.readAllBytes(jar.getPath("wlp/caches.zip"));
+            for (int i = 0; i < 1_000; i++) {
+                caches[caches.length / 2 + i]++;
+            }
+            Files.write(jar.getPath("wlp/caches.zip"), caches);
+        }
+        node.useJar(damaged);
+
+        assertStarts(0, false);
+        assertThat(node.log()).contains("starts without its caches");
+    }
+
+    @Test
+    void shouldGiveItsHeapBackWhenIdleAndThenStopCollecting() throws IOException {
+        node.configure(Map.of("JVM_ARGS", "-XX:InitialHeapSize=256m"));
+        assertStarts(0, true);
+
+        for (String interval : new String[] {"10000 ", "0 "}) {
+            await().atMost(Duration.ofMinutes(2))
+                    .pollInterval(Duration.ofSeconds(2))
+                    .until(() -> jcmd("VM.flags"), flags -> flags.contains("-XX:G1PeriodicGCInterval=" + interval));
+        }
+        assertThat(jcmd("GC.heap_info")).containsPattern("(total|committed) \\d{5}K, used");
+    }
+
+    /** The server writes this file only when it stops, and deletes caches that it does not accept. */
+    private void assertStarts(int entries, boolean hasCaches) throws IOException {
+        node.launch().awaitReady();
+        assertThat(node.client().append("after a start", 1).offset()).isEqualTo(entries);
+        assertThat(hasContent("componentMetadataStore")).isEqualTo(hasCaches);
+    }
+
+    private boolean hasContent(String name) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.anyMatch(file -> file.endsWith(name) && file.toFile().length() > 0);
+        }
+    }
+
+    private String jcmd(String command) {
+        return new Program(System.getProperty("java.home") + "/bin/jcmd", Long.toString(node.pid()), command).output();
+    }
+}
