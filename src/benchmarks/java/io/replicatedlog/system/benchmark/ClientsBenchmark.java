@@ -23,8 +23,6 @@ class ClientsBenchmark {
     private static final int READS = 1_000;
     private static final int ROUNDS = 5;
 
-    /** More appends at once overload the clients of 0.5.0. */
-    private static final String OLD_BURST = "500";
 
     private static final String BURST = "100000";
 
@@ -41,8 +39,8 @@ class ClientsBenchmark {
         programs.put(
                 "Node",
                 List.of("node", Files.copy(node, folder.resolve("burst.mjs")).toString(), BURST));
-        programs.put("Python, last release", old.python(python, OLD_BURST));
-        programs.put("Node, last release", old.node(node, OLD_BURST));
+        programs.put("Python, last release", old.python(python, BURST));
+        programs.put("Node, last release", old.node(node, BURST));
         try (LibertyCluster cluster = LibertyCluster.start("bench-bursts", 2, LibertyCluster.NO_OPTIONS)) {
             for (int round = 0; round < ROUNDS; round++) {
                 programs.forEach((name, command) -> say(
