@@ -50,7 +50,11 @@ of_process() {
 # is_alive PID: succeeds if the process exists. `kill -0` alone is not enough, because it fails for another user's process.
 is_alive() {
   case $(of_process stat "$1") in
-    Z*) return 1 ;;
+    Z*) # The first thread has ended. The last one closes the ports and releases the locks.
+      local threads=("/proc/$1/task/"*)
+      ((${#threads[@]} > 1))
+      return
+      ;;
     ?*) return 0 ;;
   esac
   kill -0 "$1" 2>/dev/null || [[ $(LC_ALL=C; kill -0 "$1" 2>&1) == *"not permitted"* ]] # some systems hide other users' processes
