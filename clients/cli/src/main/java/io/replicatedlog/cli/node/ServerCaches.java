@@ -2,6 +2,7 @@ package io.replicatedlog.cli.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.replicatedlog.backup.Backups;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -70,13 +71,19 @@ public final class ServerCaches {
      */
     void restore(Path output) {
         Path workArea = output.resolve(WORK_AREA);
-        try (FileChannel lock = FileChannel.open(
-                Files.createDirectories(workArea).resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            if (lock.tryLock() != null) {
-                replace(workArea.toRealPath());
+        try {
+            if (Files.isSymbolicLink(workArea)) {
+                Files.delete(workArea); // its target may have other files
+            }
+            Path lockFile = Files.createDirectories(workArea).resolve(LOCK);
+            try (FileChannel lock = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                if (lock.tryLock() != null) {
+                    replace(workArea.toRealPath());
+                }
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            System.err.println("The server starts without its caches, which takes longer: " + e);
+            System.err.println("The server starts without its caches, which takes longer: "
+                    + (e instanceof IOException failure ? Backups.explain(failure) : e.getMessage()));
         }
     }
 

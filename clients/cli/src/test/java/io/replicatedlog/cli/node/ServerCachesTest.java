@@ -69,6 +69,18 @@ class ServerCachesTest {
     }
 
     @Test
+    void shouldDeleteNothingBehindALink() throws IOException {
+        Path disk = Files.move(workArea, folder.resolve("disk"));
+        Path other = Files.createFile(disk.resolve("other"));
+        Files.createSymbolicLink(workArea, disk);
+
+        new ServerCaches(installation).restore(folder);
+
+        assertRestored();
+        assertThat(other).exists();
+    }
+
+    @Test
     void shouldEmptyTheWorkAreaWithoutCaches() throws IOException {
         Files.delete(installation.resolve(ServerCaches.ARCHIVE));
 
