@@ -73,6 +73,9 @@ fi
 JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
 JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
 
+# Java refuses an operator's maximum that is below the minimum of jvm.options.
+case $JVM_ARGS in *-XX:MaxHeapFreeRatio=*) JVM_ARGS="-XX:MinHeapFreeRatio=0 $JVM_ARGS" ;; esac
+
 # Libraries of the server change the case of names by the rules of the language: in Turkish they find no variable with an I.
 # The last option counts, and Java reads _JAVA_OPTIONS after all others.
 english='-Duser.language=en -Duser.country=US'

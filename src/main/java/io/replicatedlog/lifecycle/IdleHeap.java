@@ -1,39 +1,58 @@
 package io.replicatedlog.lifecycle;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import io.replicatedlog.time.Scheduler;
 import java.lang.management.ManagementFactory;
-import java.util.function.LongSupplier;
+import java.time.Duration;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
  * Lets an idle node give back the heap that its start, or its last load, has taken. Java does that with a periodic collection, but
- * would repeat it for ever. So that collection is on only while the heap is large.
+ * would repeat it for ever. So that collection is on only for a while after the node was busy, or its heap has grown. Not thread-safe.
  */
 final class IdleHeap {
 
-    static final String OPTION = "G1PeriodicGCInterval";
-    static final long PERIOD_MS = 5_000;
+    /** The number of looks for which the collection stays on. */
+    static final int LOOKS = 8;
 
-    /** A collection leaves an empty node a little less than this. */
-    static final long SMALL_BYTES = 88 << 20;
+    private static final long LOOK_MS = 5_000;
+    private static final String OPTION = "G1PeriodicGCInterval";
+
+    /** A busy node uses more processor time than this from one look to the next. */
+    private static final Duration BUSY = Duration.ofMillis(LOOK_MS / 5);
 
     /** The time without a collection after which a node counts as idle. */
     private static final String IDLE_MS = "10000";
 
     private static final Logger LOG = Logger.getLogger(IdleHeap.class.getName());
 
-    private IdleHeap() {}
+    private long lastHeapBytes;
+    private Duration lastCpu = Duration.ZERO;
+    private int looksLeft;
+
+    /** @param cpu the processor time of the process so far */
+    boolean needsCollections(long heapBytes, Duration cpu) {
+        boolean isActive = heapBytes > lastHeapBytes || cpu.minus(lastCpu).compareTo(BUSY) > 0;
+        lastHeapBytes = heapBytes;
+        lastCpu = cpu;
+        looksLeft = isActive ? LOOKS : Math.max(0, looksLeft - 1);
+        return looksLeft > 0;
+    }
 
     /** Does nothing if the operator has set the option. */
-    static void watch(Scheduler scheduler, LongSupplier heapBytes) {
+    void watch(Scheduler scheduler) {
         try {
             HotSpotDiagnosticMXBean java = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             if (java.getVMOption(OPTION).getOrigin() == VMOption.Origin.DEFAULT) {
-                scheduler.every(
-                        PERIOD_MS, () -> java.setVMOption(OPTION, heapBytes.getAsLong() > SMALL_BYTES ? IDLE_MS : "0"));
+                OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+                scheduler.every(LOOK_MS, () -> {
+                    boolean isOn = needsCollections(
+                            Runtime.getRuntime().totalMemory(), Duration.ofNanos(system.getProcessCpuTime()));
+                    java.setVMOption(OPTION, isOn ? IDLE_MS : "0");
+                });
             }
         } catch (RuntimeException | LinkageError e) {
             LOG.log(Level.FINE, "This Java has no periodic collection; an idle node keeps its heap", e);

@@ -81,7 +81,7 @@ public class NodeStartup {
         FileLimit.warning(config.bounds().maxConnections()).ifPresent(LOG::warning);
         replication.start();
         stop.register();
-        IdleHeap.watch(threads, Runtime.getRuntime()::totalMemory);
+        new IdleHeap().watch(threads);
     }
 
     /**

@@ -23,7 +23,6 @@ class ClientsBenchmark {
     private static final int READS = 1_000;
     private static final int ROUNDS = 5;
 
-
     private static final String BURST = "100000";
 
     @Test

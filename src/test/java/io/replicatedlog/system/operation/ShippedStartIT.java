@@ -54,8 +54,13 @@ class ShippedStartIT {
                 .containsPattern("threadpool_activeThreads\\{mp_scope=\"vendor\",pool=\"Default_Executor\",} [1-9]");
 
         node.kill();
-        node.configure(
-                Map.of("JVM_ARGS", "-XX:FreqInlineSize=99", "ACCESS_LOG", "true", "REPLICATEDLOG_WARM_UP", "on"));
+        node.configure(Map.of(
+                "JVM_ARGS",
+                "-XX:FreqInlineSize=99 -XX:MaxHeapFreeRatio=20",
+                "ACCESS_LOG",
+                "true",
+                "REPLICATEDLOG_WARM_UP",
+                "on"));
 
         assertStarts(1, true);
         assertThat(jcmd("VM.flags")).contains("-XX:FreqInlineSize=99");
@@ -81,15 +86,15 @@ class ShippedStartIT {
 
     @Test
     void shouldGiveItsHeapBackWhenIdleAndThenStopCollecting() throws IOException {
-        node.configure(Map.of("JVM_ARGS", "-XX:InitialHeapSize=256m"));
+        node.configure(Map.of("JVM_ARGS", "-XX:InitialHeapSize=400m"));
         assertStarts(0, true);
 
         for (String interval : new String[] {"10000 ", "0 "}) {
-            await().atMost(Duration.ofMinutes(2))
+            await().atMost(Duration.ofMinutes(4))
                     .pollInterval(Duration.ofSeconds(2))
                     .until(() -> jcmd("VM.flags"), flags -> flags.contains("-XX:G1PeriodicGCInterval=" + interval));
         }
-        assertThat(jcmd("GC.heap_info")).containsPattern("(total|committed) \\d{5}K, used");
+        assertThat(jcmd("GC.heap_info")).as("below 200 MB").containsPattern("(total|committed) 1?\\d{5}K, used");
     }
 
     /** The server writes this file only when it stops, and deletes caches that it does not accept. */
