@@ -27,7 +27,8 @@ public class ServerPoolGauges {
     private MetricRegistry registry;
 
     void register(@Observes Startup startup) {
-        threads.serverPool().ifPresent(pool -> {
+        // A server with another configuration has them already.
+        threads.serverPool().filter(any -> !registry.getNames().contains(SIZE)).ifPresent(pool -> {
             gauge(SIZE, "The size of the thread pool.", () -> pool.get().getPoolSize());
             gauge(
                     ACTIVE,
