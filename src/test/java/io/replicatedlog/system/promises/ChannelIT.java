@@ -7,7 +7,6 @@ import static io.replicatedlog.system.fixture.ChannelUse.singleCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -26,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 /** Channels between real nodes carry the small batches, and open again after each fault. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Alone
-@Gate
 class ChannelIT {
 
     private static final String OLD_SECRET = "the-old-secret-of-the-cluster";

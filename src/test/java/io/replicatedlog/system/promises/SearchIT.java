@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.Gate;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.system.fixture.Alone;
@@ -44,7 +43,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(SharedSecuredCluster.class)
 @Alone
 @OutsidePrograms
-@Gate
 class SearchIT {
 
     private record Event(long offset, String stream, String by, String type, String to) {}
