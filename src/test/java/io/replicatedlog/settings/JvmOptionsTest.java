@@ -23,6 +23,7 @@ class JvmOptionsTest {
     @CsvSource({
         "-XX:ActiveProcessorCount=1, UseG1GC",
         "-XX:+UseParallelGC, UseParallelGC",
+        "-XX:+DebugNonSafepoints, UseG1GC",
         "-XX:+OptionThatThisJvmLacks, UseG1GC"
     })
     void shouldSelectTheCollector(String added, String collector) throws IOException {
