@@ -240,6 +240,19 @@
         <directory>../store/target/classes</directory>
       </resource>
     </resources>
+    <testResources>
+      <testResource>
+        <directory>${source.folder}/test/resources</directory>
+      </testResource>
+      <!-- SimulatedDisk and the samples. `mvn liberty:dev` cannot resolve a test jar that is not installed. -->
+      <testResource>
+        <directory>../store/target/test-classes</directory>
+        <excludes>
+          <exclude>**/*Test.class</exclude>
+          <exclude>**/*Test$*.class</exclude>
+        </excludes>
+      </testResource>
+    </testResources>
 
     <plugins>
       <plugin>
@@ -450,6 +463,8 @@
           <!-- The package of the longest, the simulation, comes early. -->
           <forkCount>2</forkCount>
           <runOrder>reversealphabetical</runOrder>
+          <!-- Mutants name tests of the store. -->
+          <additionalClasspathElements>${project.parent.basedir}/store/target/test-classes</additionalClasspathElements>
         </configuration>
       </plugin>
       <plugin>
@@ -598,24 +613,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- A build without tests makes no test jar. -->
-    <profile>
-      <id>tests-of-the-store</id>
-      <activation>
-        <property>
-          <name>!maven.test.skip</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-store</artifactId>
-          <version>${project.version}</version>
-          <type>test-jar</type>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
     </profile>
     <!-- ShopIT needs the connector. So does `mvn liberty:dev`, which resolves the shop's dependencies although it skips the shop.
          ./cluster builds without it. -->

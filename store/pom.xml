@@ -51,18 +51,6 @@
           <forkCount>2</forkCount>
         </configuration>
       </plugin>
-      <!-- The server's tests use SimulatedDisk and the samples, and mutants name tests of this module. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>tests</id>
-            <goals>
-              <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 </project>
