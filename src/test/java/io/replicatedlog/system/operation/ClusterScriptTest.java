@@ -22,7 +22,6 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -90,10 +89,7 @@ class ClusterScriptTest {
                         FakeNode.class.getName()));
         Files.setPosixFilePermissions(server, fromString("rwxr-xr-x"));
         write("target/liberty/wlp/usr/servers/replicated-log/server.env", "");
-        Path war = write("target/liberty/wlp/usr/servers/replicated-log/apps/replicated-log.war", "");
-        Path caches = write("target/liberty/wlp/caches.zip", "");
-        Files.setLastModifiedTime(
-                caches, FileTime.fromMillis(Files.getLastModifiedTime(war).toMillis() + 1_000));
+        write("target/liberty/wlp/usr/servers/replicated-log/apps/replicated-log.war", "");
         environment.put("BASE_PORT", Integer.toString(freePorts()));
         environment.put(FakeNode.REFUSALS, "");
     }
@@ -135,18 +131,6 @@ class ClusterScriptTest {
 
         assertThat(run("add").output()).contains("node2 is a member");
         assertThat(run("remove", "node2").output()).contains("node2 is removed", "node2 has stopped");
-    }
-
-    /** The path of this checkout has a space. */
-    @Test
-    void shouldStartWithoutCachesIfMakingThemFails() throws Exception {
-        Files.delete(checkout.resolve("target/liberty/wlp/caches.zip"));
-
-        Run up = run("up", "0");
-
-        assertThat(up.output()).contains("the nodes start without caches", "node1 is ready");
-        assertThat(up.status()).isZero();
-        assertThat(checkout.resolve("target/liberty/wlp/caches.zip")).doesNotExist();
     }
 
     @Test

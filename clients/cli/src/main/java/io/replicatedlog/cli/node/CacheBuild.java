@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 
-/** Makes the {@link ServerCaches}, by starting the server once. The builds of the jar, of the image and of {@code ./cluster} run it. */
+/** Makes the {@link ServerCaches}, by starting the server once. The builds of the jar and of the image run it. */
 public final class CacheBuild {
 
     private static final long LIMIT_MINUTES = 10;

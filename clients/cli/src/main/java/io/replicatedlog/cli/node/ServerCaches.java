@@ -36,6 +36,9 @@ public final class ServerCaches {
     /** The server locks this file of its work area while it runs. */
     private static final String LOCK = ".sLock";
 
+    /** The server deletes this file of its work area at the end of an orderly stop. */
+    private static final String RUNNING = ".sRunning";
+
     /** Stands for the path of the installation in the archive. */
     private static final String ANYWHERE = "/INSTALLATION-OF-THE-SERVER";
 
@@ -59,9 +62,14 @@ public final class ServerCaches {
         this.installation = installation;
     }
 
-    /** For {@code ./cluster} and the image: {@link #restore}, with the installation and the output directory as arguments. */
-    public static void main(String[] arguments) {
-        new ServerCaches(Path.of(arguments[0])).restore(Path.of(arguments[1]));
+    /** For {@code ./cluster} and the image: the arguments are {@code save} or {@code restore}, the installation, and the output directory. */
+    public static void main(String[] arguments) throws IOException {
+        ServerCaches caches = new ServerCaches(Path.of(arguments[1]));
+        if ("save".equals(arguments[0])) {
+            caches.save(Path.of(arguments[2]));
+        } else {
+            caches.restore(Path.of(arguments[2]));
+        }
     }
 
     /**
@@ -89,6 +97,9 @@ public final class ServerCaches {
 
     private void replace(Path workArea) throws IOException {
         empty(workArea);
+        if (Files.notExists(installation.resolve(ARCHIVE))) {
+            return;
+        }
         String path = plainPath();
         try (ZipFile archive = new ZipFile(installation.resolve(ARCHIVE).toFile())) {
             CRC32 checksum = new CRC32();
@@ -116,6 +127,9 @@ public final class ServerCaches {
     /** Replaces the caches with the work area of a server of this installation, which has stopped in order. */
     void save(Path output) throws IOException {
         Path workArea = output.resolve(WORK_AREA);
+        if (Files.exists(workArea.resolve(RUNNING))) {
+            throw new IOException("The server of " + workArea + " has not stopped in order");
+        }
         Path unfinished = installation.resolve(ARCHIVE + ".new");
         String path = plainPath();
         try (ZipOutputStream archive = new ZipOutputStream(Files.newOutputStream(unfinished));

@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -35,8 +36,8 @@ class ServerCachesTest {
         Files.writeString(created(TEXT), "kernel=" + built + "/lib/kernel.jar");
         Files.write(created(BINARY), binary(built));
         Files.writeString(created("org.eclipse.osgi/8/data/variableCacheData"), "HTTP_PORT=1");
-        created(".sRunning");
         new ServerCaches(built).save(folder);
+        created(".sRunning");
         installation = Files.move(built, built.resolveSibling("x".repeat(250)));
     }
 
@@ -81,6 +82,13 @@ class ServerCachesTest {
     }
 
     @Test
+    void shouldNotSaveTheWorkAreaOfAKilledServer() {
+        assertThatIOException()
+                .isThrownBy(() -> new ServerCaches(installation).save(folder))
+                .withMessageContaining("has not stopped in order");
+    }
+
+    @Test
     void shouldEmptyTheWorkAreaWithoutCaches() throws IOException {
         Files.delete(installation.resolve(ServerCaches.ARCHIVE));
 
@@ -106,6 +114,7 @@ class ServerCachesTest {
                             System.getProperty("java.home") + "/bin/java",
                             "--class-path=target/classes",
                             ServerCaches.class.getName(),
+                            "restore",
                             installation.toString(),
                             folder.toString())
                     .start();
