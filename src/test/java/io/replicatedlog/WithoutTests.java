@@ -3,13 +3,12 @@ package io.replicatedlog;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 
-/** Selects the classes of the server and the client. The commands are on the class path only for tests, as is the test jar of the store. */
+/** Selects the classes of the server and the client. The commands are on the class path only for tests. */
 public final class WithoutTests implements ImportOption {
 
     @Override
     public boolean includes(Location location) {
-        return !location.contains("-tests.jar")
-                && !location.contains("/io/replicatedlog/cli/")
+        return !location.contains("/io/replicatedlog/cli/")
                 && !location.contains("/io/replicatedlog/postgres/")
                 && Predefined.DO_NOT_INCLUDE_TESTS.includes(location);
     }
