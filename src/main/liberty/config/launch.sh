@@ -22,7 +22,10 @@ case $WLP_OUTPUT_DIR in
   *)
     # Earlier releases applied a relative output directory twice; a log that is there stays in use.
     twice=$WLP_OUTPUT_DIR/$SERVER_NAME/$WLP_OUTPUT_DIR
-    [ ! -e "$twice/$SERVER_NAME/data/identity" ] || WLP_OUTPUT_DIR=$twice
+    if [ -e "$twice/$SERVER_NAME/data/identity" ]; then
+      WLP_OUTPUT_DIR=$twice
+      JVM_ARGS="-Dosgi.clean=true ${JVM_ARGS-}" # ServerCaches has not renewed this work area
+    fi
     WLP_OUTPUT_DIR=$PWD/$WLP_OUTPUT_DIR
     ;;
 esac

@@ -46,7 +46,9 @@ final class IdleHeap {
     void watch(Scheduler scheduler) {
         try {
             HotSpotDiagnosticMXBean java = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
-            if (java.getVMOption(OPTION).getOrigin() == VMOption.Origin.DEFAULT) {
+            VMOption.Origin origin = java.getVMOption(OPTION).getOrigin();
+            // After a reload in dev mode, the option is from an earlier instance of this class.
+            if (origin == VMOption.Origin.DEFAULT || origin == VMOption.Origin.MANAGEMENT) {
                 OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
                 scheduler.every(LOOK_MS, () -> {
                     boolean isOn = needsCollections(

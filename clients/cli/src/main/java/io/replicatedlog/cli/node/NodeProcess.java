@@ -79,9 +79,9 @@ public final class NodeProcess {
                 environment, Path.of(System.getProperty("user.home")), Path.of(System.getProperty("java.io.tmpdir")))) {
             home.unpack(jar());
             System.out.println("The files of the server are in " + home.directory());
-            Process server = node.start(home);
+            Process started = node.start(home);
             System.gc(); // NOPMD gives the heap back, because this process only waits from now on
-            int status = server.waitFor();
+            int status = started.waitFor();
             node.awaitOutput();
             return status == 1 ? node.checkJava(home) : status;
         } catch (IOException e) {
