@@ -3,6 +3,7 @@ package io.replicatedlog;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.election.LinearizableReads;
 import io.replicatedlog.election.MemberReadiness;
+import io.replicatedlog.election.Witnesses;
 import io.replicatedlog.erasure.Eraser;
 import io.replicatedlog.erasure.ErasureRequests;
 import io.replicatedlog.erasure.Expiry;
@@ -95,6 +96,7 @@ public final class ReplicatedLogNode {
     private final Leadership leadership;
     private final MemberReadiness readiness;
     private final LinearizableReads linearizableReads;
+    private final Witnesses witnesses;
     private final LogReads logReads;
     private final Optional<Retention> retention;
     private final Runtime runtime;
@@ -260,7 +262,8 @@ public final class ReplicatedLogNode {
                 this::moved);
 
         leadership = newLeadership(identity, liveness, connections);
-        readiness = new MemberReadiness(leadership, replica, storage.identity(), storage::failure);
+        readiness =
+                new MemberReadiness(leadership, replica, storage.identity(), storage::failure, storage.divergence());
         linearizableReads = new LinearizableReads(
                 self,
                 config.requestTimeoutMs(),
@@ -271,6 +274,7 @@ public final class ReplicatedLogNode {
                 storage.identity(),
                 runtime.threads().calls(),
                 runtime.scheduler());
+        witnesses = new Witnesses(storage, linearizableReads);
         ReplacedLogDetector replaced = new ReplacedLogDetector(
                 log,
                 readOnlyMode,
@@ -331,6 +335,19 @@ public final class ReplicatedLogNode {
                     @Override
                     public void trims() {
                         streams.beforeTrim();
+                    }
+
+                    @Override
+                    public void diverged(Epoch caller, String why) {
+                        // Beside a working primary, the caller is the node that has strayed.
+                        if (identity.load().isOf(caller) || !leadership().hasPrimary()) {
+                            storage.divergence().found(why);
+                        }
+                    }
+
+                    @Override
+                    public void agrees() {
+                        storage.divergence().ended();
                     }
 
                     @Override
@@ -511,6 +528,7 @@ public final class ReplicatedLogNode {
     }
 
     private void established(Epoch currentEpoch) {
+        storage.divergence().ended();
         readiness.leads();
         leadership.onEstablished(currentEpoch);
     }
@@ -596,5 +614,10 @@ public final class ReplicatedLogNode {
     /** Reads that show everything that was committed before them. */
     public LinearizableReads linearizableReads() {
         return linearizableReads;
+    }
+
+    /** Checks the last entries that clients name. */
+    public Witnesses witnesses() {
+        return witnesses;
     }
 }

@@ -225,7 +225,7 @@ class ArchitectureTest {
                         "threads",
                         "settings",
                         "time"));
-        DEPENDENCIES.put("health", List.of("rules", "election", "runtime"));
+        DEPENDENCIES.put("health", List.of("rules", "election", "runtime", "storage"));
         DEPENDENCIES.put(
                 "testing",
                 List.of(

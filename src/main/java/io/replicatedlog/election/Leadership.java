@@ -339,7 +339,7 @@ public final class Leadership implements Replica.Listener {
     }
 
     /**
-     * Answers a pre-vote request. Stores nothing. The candidate may be the first to know that the primary has ended, so
+     * Answers a pre-vote request. Stores no vote. The candidate may be the first to know that the primary has ended, so
      * this node probes before it refuses. It waits at most one tick for that.
      *
      * @return the position of this node's log; fails with a {@link ReplicationRefusedException} if this node would not vote
@@ -357,6 +357,7 @@ public final class Leadership implements Replica.Listener {
     }
 
     LogPosition answerPreVote(PreVoteRequest request) {
+        request.known().ifPresent(parts.replica()::learn);
         Identity own = parts.identity().load();
         LogPosition position = parts.replica().position();
         Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
@@ -398,7 +399,10 @@ public final class Leadership implements Replica.Listener {
     }
 
     private void requestPreVotes(PreVote preVote) {
-        Runnable count = () -> run(rules.countPreVotes(preVote, false));
+        Runnable count = () -> {
+            preVote.known().forEach(parts.replica()::learn);
+            run(rules.countPreVotes(preVote, false));
+        };
         preVote.requestPreVotes(parts.peers(), environment.executor(), this::learnFrom, count);
         count.run(); // a single member gets no answer
     }

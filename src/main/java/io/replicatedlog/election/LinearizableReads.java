@@ -1,5 +1,7 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.primary.Confirmations;
@@ -26,6 +28,9 @@ import java.util.function.Supplier;
  * <p>Thread-safe: guarded by its own monitor; other parts and nodes are called without it.
  */
 public final class LinearizableReads {
+
+    /** The time between two looks of a read that waits for the first batches of a new primary. */
+    private static final long MATCH_PERIOD_MS = 5;
 
     private final Member self;
     private final long timeoutMs;
@@ -116,11 +121,21 @@ public final class LinearizableReads {
     private void answer(ReadIndex index, CompletableFuture<Void> read) {
         boolean isShown = readers.end(ReadLevel.COMMITTED) >= index.offset()
                 && identity.load().isOf(index.currentEpoch().logId());
-        if (isShown) {
+        if (isShown && hasMatched(index.currentEpoch())) {
             read.complete(null);
+        } else if (isShown) {
+            if (!read.isDone()) {
+                scheduler.after(MATCH_PERIOD_MS, () -> answer(index, read));
+            }
         } else {
             fail(read, "This node is stopping, or holds a different log than the primary");
         }
+    }
+
+    /** Until then, this node's committed offset may count entries of another history, as after a revert of the other nodes' disks. */
+    private boolean hasMatched(Epoch epoch) {
+        Identity own = identity.load();
+        return own.matched() >= epoch.number() || own.isOf(epoch) && own.leads();
     }
 
     /** The answer to a request that is sent after this call. */

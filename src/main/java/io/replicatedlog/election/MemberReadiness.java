@@ -2,6 +2,7 @@ package io.replicatedlog.election;
 
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.storage.Divergence;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -21,12 +22,18 @@ public final class MemberReadiness {
     private final Replica replica;
     private final IdentityStore identity;
     private final Supplier<Optional<String>> storageFailure;
+    private final Divergence divergence;
 
     /** Set once this process has been an established primary. */
     private volatile boolean hasLed;
 
     public MemberReadiness(
-            Leadership leadership, Replica replica, IdentityStore identity, Supplier<Optional<String>> storageFailure) {
+            Leadership leadership,
+            Replica replica,
+            IdentityStore identity,
+            Supplier<Optional<String>> storageFailure,
+            Divergence divergence) {
+        this.divergence = divergence;
         this.leadership = leadership;
         this.replica = replica;
         this.identity = identity;
@@ -42,6 +49,9 @@ public final class MemberReadiness {
     public Optional<String> obstacle() {
         if (storageFailure.get().isPresent()) {
             return Optional.of("The storage of this node has failed");
+        }
+        if (divergence.cause().isPresent()) {
+            return divergence.cause();
         }
         if (!leadership.membership().isMember()) {
             return Optional.of("This node is not a member of a log");

@@ -133,7 +133,13 @@ public final class Membership {
     /** The request for a pre-vote for this node, whose log has this position. */
     PreVoteRequest preVoteRequest(LogPosition own) {
         return new PreVoteRequest(
-                own.node(), self.url(), own.currentEpoch().map(Epoch::logId), own.matched(), own.end(), members());
+                own.node(),
+                self.url(),
+                own.currentEpoch().map(Epoch::logId),
+                own.matched(),
+                own.end(),
+                members(),
+                own.known());
     }
 
     /** A pre-vote request of this node, for a call that must change nothing on the node that receives it. */

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toSet;
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Epoch;
+import io.replicatedlog.identity.Holdings;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.protocol.Failure;
@@ -119,6 +120,14 @@ final class PreVote {
     /** Returns whether a majority of the members is there, whatever they have answered. */
     synchronized boolean hasReachedMajority() {
         return 1 + answers >= Quorum.majority(voters.members().list().size());
+    }
+
+    /** The acknowledged offsets that the granting members know. */
+    synchronized List<Holdings> known() {
+        return granted.values().stream()
+                .filter(other -> !other.node().equals(own.node()))
+                .flatMap(other -> other.known().stream())
+                .toList();
     }
 
     /** The highest epoch in the answers; 0 for none. */

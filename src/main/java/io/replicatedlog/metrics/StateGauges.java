@@ -137,6 +137,10 @@ public class StateGauges {
                 "replicatedlog.protection.rules",
                 "Names and prefixes in replicatedlog.protect",
                 () -> config.storage().erase().rules().protect().size());
+        gauge(
+                "replicatedlog.diverged",
+                "1 while this node keeps committed entries that the primary lacks",
+                () -> storage.divergence().cause().isPresent() ? 1 : 0);
         guard("keep", config.storage().keep().isPresent());
         guard("create-log", config.forbidsEmptyLog());
         gauge("replicatedlog.waiting.readers", "Readers waiting for entries", readers::size);

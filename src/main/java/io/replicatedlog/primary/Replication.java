@@ -96,6 +96,7 @@ public final class Replication implements SecondaryReplicator.Listener {
      * @param lag the number of entries that it lacks
      * @param remainingSeconds the estimated time until it has caught up; empty if short or unknown
      * @param lastMiss the reason of its last heartbeat, if that one was missed
+     * @param isDiverged whether it keeps committed entries that this primary lacks
      */
     public record SecondaryStatus(
             Member member,
@@ -105,7 +106,8 @@ public final class Replication implements SecondaryReplicator.Listener {
             long acknowledged,
             long lag,
             OptionalLong remainingSeconds,
-            ReplicationProgress.Status progress) {}
+            ReplicationProgress.Status progress,
+            boolean isDiverged) {}
 
     /** @param factory creates the replicator to a secondary, which reports answers to the given listener */
     public Replication(PrimaryLog log, ReplicatorFactory factory, Node node) {
@@ -404,7 +406,8 @@ public final class Replication implements SecondaryReplicator.Listener {
                 acknowledged,
                 Math.max(0, log.end() - acknowledged),
                 replicator.remainingSeconds(),
-                replicator.status());
+                replicator.status(),
+                replicator.isDiverged());
     }
 
     /** Limits how often the committed offset is stored: each time forces the disk. */

@@ -58,6 +58,9 @@ public final class SecondaryReplicator {
     /** True if the last acknowledgement in this epoch offered to replace this primary. */
     private volatile boolean offersToLead;
 
+    /** Set from a refusal for committed entries that this primary lacks, until the secondary has matched this epoch. */
+    private volatile boolean isDiverged;
+
     /** Metrics of the calls to one secondary. Thread-safe. */
     public interface Meters {
 
@@ -187,7 +190,12 @@ public final class SecondaryReplicator {
     /** Starts again after a change of the log or the epoch. */
     public void reset() {
         offersToLead = false;
+        isDiverged = false;
         progress.reset();
+    }
+
+    boolean isDiverged() {
+        return isDiverged;
     }
 
     /** As {@link Acknowledgement#offersToLead}, from the last acknowledgement. */
@@ -302,6 +310,7 @@ public final class SecondaryReplicator {
         boolean isPossible = ReplicationProgress.isPossible(answer.end(), end);
         if (isPossible) {
             offersToLead = answer.offersToLead();
+            isDiverged = isDiverged && answer.end() < batch.start();
             heldBefore = log.acknowledge(member, batch.currentEpoch(), round, answer);
             services.listener().acknowledged(member);
         }
@@ -368,6 +377,7 @@ public final class SecondaryReplicator {
                 && refused.currentEpoch()
                         .map(followed -> followed.logId().equals(current.logId()))
                         .orElse(true);
+        isDiverged = refused.reason() == ReplicationRefusedException.Reason.DIVERGED;
         log.refused(member, current);
         if (isOver && log.stepDown(current, "Another primary has started epoch " + refused.epoch() + " of this log")) {
             services.listener().fenced(current, refused);

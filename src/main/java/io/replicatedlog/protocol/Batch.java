@@ -85,7 +85,11 @@ public record Batch(
 
     /** The acknowledged offsets of the secondaries. */
     public Holdings holdings() {
-        return new Holdings(currentEpoch, start, acknowledged);
+        Map<UUID, Long> ends = new HashMap<>(acknowledged);
+        if (committed > 0) {
+            ends.put(node, committed); // the primary is part of each majority that commits
+        }
+        return new Holdings(currentEpoch, start, ends);
     }
 
     /** The same batch as a heartbeat at the offset of its first record. */

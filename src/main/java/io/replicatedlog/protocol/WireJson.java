@@ -83,7 +83,11 @@ public final class WireJson {
                 number(json, "lastEpoch"),
                 number(json, "committed"),
                 json.getBoolean("complete", false),
-                json.containsKey("known") ? Optional.of(holdings(object(json, "known"))) : Optional.empty());
+                known(json));
+    }
+
+    private static Optional<Holdings> known(JsonObject json) {
+        return json.containsKey("known") ? Optional.of(holdings(object(json, "known"))) : Optional.empty();
     }
 
     private static JsonObject write(Holdings known) {
@@ -133,6 +137,7 @@ public final class WireJson {
                 .add("url", request.url().toString())
                 .add("matched", request.matched())
                 .add("end", request.end());
+        request.known().ifPresent(known -> json.add("known", write(known)));
         request.logId().ifPresent(log -> json.add("logId", log.toString()));
         request.members().ifPresent(members -> json.add("members", members.text()));
         return json.build();
@@ -149,7 +154,8 @@ public final class WireJson {
                         json.containsKey("logId") ? Optional.of(uuid(json, "logId")) : Optional.empty(),
                         number(json, "matched"),
                         number(json, "end"),
-                        parsed(json, Members::parse)));
+                        parsed(json, Members::parse),
+                        known(json)));
     }
 
     private static <T> T read(byte[] body, String what, Function<JsonObject, T> read) {

@@ -5,6 +5,7 @@ import io.replicatedlog.log.Log;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntrySource.Page;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
@@ -20,6 +21,9 @@ public final class Cursor {
     private final long since;
     private final SentEntries sent = new SentEntries();
     private long next;
+
+    /** The entry that the client has named; empty for none. */
+    private Optional<LastEntry> named = Optional.empty();
 
     /** What a client is told. */
     public interface Events {
@@ -53,6 +57,22 @@ public final class Cursor {
                     : newest.entries().get(0).offset();
         }
         return next;
+    }
+
+    /** Notes the entry that the client has named. */
+    public void continueAfter(LastEntry last) {
+        named = Optional.of(last);
+    }
+
+    /** The last committed entry that the cursor has passed; only for a client that has named one. */
+    public Optional<LastEntry> lastEntry() {
+        return named.flatMap(
+                any -> LastEntry.before(Math.min(next(), reads.committed().get()), log));
+    }
+
+    /** Returns whether the log lacks the entry that the client has named. */
+    public boolean isOfAnotherHistory() {
+        return named.filter(last -> !last.isIn(log)).isPresent();
     }
 
     public EntrySource source() {

@@ -4,6 +4,7 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.reading.EntrySource.Page;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -27,6 +28,11 @@ public record Excerpt(
         boolean isTrimmed,
         boolean lacksErased,
         long committed) {
+
+    /** The last committed entry that this answer passes at most, also if the source omits that entry. */
+    public Optional<LastEntry> lastEntry() {
+        return LastEntry.before(Math.min(until, committed), log);
+    }
 
     /** Receives one entry after the other. */
     public interface Reader {

@@ -3,7 +3,7 @@ package io.replicatedlog.reading;
 import io.replicatedlog.log.ReplicatedLogException;
 import java.util.UUID;
 
-/** A client's offsets are of another log than the present one, which was restored or created anew. */
+/** A client's offsets are of another log than the present one, which was restored, reverted or created anew. */
 public final class OtherLogException extends ReplicatedLogException {
     private static final long serialVersionUID = 1L;
 
@@ -12,6 +12,13 @@ public final class OtherLogException extends ReplicatedLogException {
     public OtherLogException(UUID expected, UUID present) {
         super("This is log " + present + ", not " + expected
                 + ": the log was restored or replaced, and its offsets may mean other entries; read it again");
+        this.present = present;
+    }
+
+    public OtherLogException(LastEntry lost, UUID present) {
+        super(
+                "The log no longer has the committed entry " + lost
+                        + ": the log was replaced by an older state, as after a revert of disks, and its offsets may mean other entries; read it again");
         this.present = present;
     }
 

@@ -10,6 +10,7 @@ import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import io.replicatedlog.protocol.VoteRequest;
+import io.replicatedlog.storage.Divergence;
 import java.net.URI;
 import java.util.Optional;
 import java.util.UUID;
@@ -223,10 +224,9 @@ final class EpochGuard {
     ReplicationRefusedException diverged(long offset, long end) {
         return refused(
                 Reason.DIVERGED,
-                "This node's entry at offset " + offset
-                        + " differs from the caller's and must not be truncated. This node's log is unchanged. If the"
-                        + " caller is right, empty this node, which is then refilled. If this node is right, stop the"
-                        + " caller",
+                "Diverged: this node's entry at offset " + offset
+                        + " differs from the primary's and must not be truncated. The primary lacks committed entries of this node, as after a revert of disks. "
+                        + Divergence.REMEDY,
                 end);
     }
 

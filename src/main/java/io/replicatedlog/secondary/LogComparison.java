@@ -113,6 +113,19 @@ final class LogComparison {
     }
 
     /**
+     * Refuses a primary whose epoch began without entries that were committed before. Its batches might never reach the difference, if a
+     * trim has passed the end of this log.
+     */
+    void requireCommittedBeforeStart(Batch batch) {
+        long known = Math.min(committed.get(), log.end());
+        if (known > batch.start()
+                && log.epochAt(known - 1).orElse(Long.MAX_VALUE)
+                        < batch.currentEpoch().number()) {
+            throw epochGuard.diverged(batch.start(), log.end());
+        }
+    }
+
+    /**
      * Refuses to truncate an entry that may be committed. Entries never change, so a different one must be of an
      * earlier epoch and missing in the present primary's log. No client can have received an acknowledgement by a
      * majority for it.

@@ -1,5 +1,6 @@
 package io.replicatedlog.secondary;
 
+import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.log.Log;
@@ -51,17 +52,21 @@ final class Refill {
         long acknowledged = batch.acknowledged().getOrDefault(identity.node(), 0L);
         boolean isForgotten = acknowledged > 0 && !identity.isOf(batch.currentEpoch());
         boolean isOld = acknowledged > log.durable() || isForgotten;
-        if (isOld && identity.isComplete()) {
-            LOG.warning("This node's storage is an old copy: it holds " + log.durable()
-                    + " entries, but had acknowledged "
-                    + acknowledged + " in epoch " + batch.currentEpoch().number() + ". This node does not count towards"
-                    + " majorities until it is refilled");
-            store.update(Identity::incomplete);
-        }
         if (isOld) {
-            cancel();
+            lost(acknowledged, batch.currentEpoch());
         }
         return isOld;
+    }
+
+    /** Stores that this node lacks entries that it had acknowledged in an epoch. */
+    void lost(long acknowledged, Epoch epoch) {
+        if (store.load().isComplete()) {
+            LOG.warning("This node's storage is an old copy: it holds " + log.durable()
+                    + " entries, but had acknowledged " + acknowledged + " in epoch " + epoch.number()
+                    + ". This node does not count towards majorities until it is refilled");
+            store.update(Identity::incomplete);
+        }
+        cancel();
     }
 
     /** Ends the refill: the next batch starts another one. */

@@ -114,6 +114,12 @@ public final class Replica {
         /** This node follows the primary that has called, which ends its own epoch or election. */
         void follows(Batch batch);
 
+        /** This node has refused a primary that lacks its committed entries. Called without the monitor. */
+        default void diverged(Epoch caller, String why) {}
+
+        /** The primary has all committed entries of this node. Called without the monitor. */
+        default void agrees() {}
+
         /** Committed entries are trimmed next: this is the last moment to read them. */
         default void trims() {}
 
@@ -197,7 +203,18 @@ public final class Replica {
      */
     public Acknowledgement receive(Batch batch) {
         Status before = status();
-        Acknowledgement acknowledgement = storeBatch(batch);
+        Acknowledgement acknowledgement;
+        try {
+            acknowledgement = storeBatch(batch);
+        } catch (ReplicationRefusedException e) {
+            if (e.reason() == ReplicationRefusedException.Reason.DIVERGED) {
+                listener.diverged(batch.currentEpoch(), e.getMessage());
+            }
+            throw e;
+        }
+        if (acknowledgement.end() >= Math.max(batch.start(), committed.get())) {
+            listener.agrees();
+        }
         calledAtMs = OptionalLong.of(clock.nowMs());
         calls.incrementAndGet();
         if (acknowledgement.isComplete() && acknowledgement.end() >= Math.max(batch.start(), batch.committed())) {
@@ -220,6 +237,7 @@ public final class Replica {
         requireResponsive.run();
         Caller caller = Caller.of(batch);
         long incarnation;
+        long committedBefore = committed.get();
         synchronized (this) {
             matchedLog.requireReadable();
             incarnation = matchedLog.noticeReopening();
@@ -230,6 +248,9 @@ public final class Replica {
                 matchedLog.setMatched(Math.min(matchedLog.matched(), log.durable()));
             }
             try {
+                if (store.load().matched() < batch.currentEpoch().number()) {
+                    comparison.requireCommittedBeforeStart(batch);
+                }
                 restartIfBehind(batch);
                 long matched = store.load().isOf(batch.currentEpoch()) ? matchedLog.matched() : 0;
                 if (batch.records().first() > log.end() && matched == log.end() && batch.logStart() <= log.end()) {
@@ -263,6 +284,10 @@ public final class Replica {
             refill.start(batch.end(), incarnation);
             primaryEnd = OptionalLong.of(batch.end());
             holdings = Optional.of(holdings.map(batch.holdings()::after).orElseGet(batch::holdings));
+            // The force stores the committed offset too.
+            if (batch.committed() <= Math.min(matchedLog.matched(), log.durable())) {
+                committed.raise(batch.committed());
+            }
         }
 
         // Force without the monitor, so that votes and other batches do not wait for the disk.
@@ -274,7 +299,6 @@ public final class Replica {
             matchedLog.requireIncarnation(incarnation); // after durable(): a reopened storage may have lost entries
             epochGuard.check(caller, log.end());
             long end = Math.min(matchedLog.matched(), durable);
-            long committedBefore = committed.get();
             committed.raise(CommittedOffset.within(log, end, batch.committed()));
             boolean isIdle = batch.records().isEmpty() && committed.get() == committedBefore;
             Identity identity = storeProgress(batch, end, incarnation, isIdle);
@@ -425,6 +449,27 @@ public final class Replica {
      */
     public void requireCandidate(URI url, Optional<Members> members) {
         EpochGuard.requireCandidate(store.load(), url, members, log.end());
+    }
+
+    /**
+     * Stores that this node is incomplete if it lacks entries that it had acknowledged. The witness may restart, and forget them.
+     *
+     * @param known to another node
+     */
+    public void learn(Holdings known) {
+        if (isOldCopy(known)) {
+            requireResponsive.run();
+            synchronized (this) {
+                matchedLog.requireReadable();
+                if (isOldCopy(known)) {
+                    refill.lost(known.ends().get(store.load().node()), known.currentEpoch());
+                }
+            }
+        }
+    }
+
+    private boolean isOldCopy(Holdings known) {
+        return store.load().isComplete() && known.areMissingAt(position());
     }
 
     /** The position of this node's log. */

@@ -47,6 +47,7 @@ public final class Storage implements AutoCloseable {
     private final Log log;
     private final IdentityStore identity;
     private final CommittedOffset committed;
+    private final Divergence divergence;
 
     /** Empty for a log in memory. */
     private final Optional<Files> files;
@@ -108,7 +109,10 @@ public final class Storage implements AutoCloseable {
         this.files = files;
         this.signals = signals;
         long known = Math.max(log.start(), identity.load().committed()); // only committed entries are trimmed
-        this.committed = new CommittedOffset(CommittedOffset.within(log, log.end(), known));
+        long marked = files.map(opened -> opened.log().storedCommitted()).orElse(0L);
+        this.committed = new CommittedOffset(CommittedOffset.within(log, log.end(), Math.max(known, marked)));
+        files.ifPresent(opened -> opened.log().storeCommitted(committed::get));
+        this.divergence = new Divergence(note(IdentityFile.DIVERGED));
         this.lastBackup = note(BACKUP_NOTE).load().flatMap(LastBackup::parse);
     }
 
@@ -136,7 +140,10 @@ public final class Storage implements AutoCloseable {
             Disk disk, Bounds bounds, UUID fresh, PeerCopies copies, Signals signals, Clock clock, IntConsumer opening)
             throws IOException {
         WatchedDisk watched = new WatchedDisk(disk, clock);
-        SegmentedLog log = new SegmentedLog(watched, bounds.log(), opening);
+        // Read first: opening the log removes what a crash has left, and a refusal must change no file.
+        boolean wasUsed =
+                IdentityFile.read(watched, !SegmentedLog.hasEntries(watched)).isPresent();
+        SegmentedLog log = new SegmentedLog(watched, bounds.log(), opening, wasUsed);
         IdentityFile identity = openIdentity(watched, log, fresh);
         Storage storage = new Storage(
                 log,
@@ -196,6 +203,10 @@ public final class Storage implements AutoCloseable {
         return committed;
     }
 
+    public Divergence divergence() {
+        return divergence;
+    }
+
     /** The failure of the storage, with the remedy; empty while the storage works. */
     public Optional<String> failure() {
         return files.flatMap(Files::failure).map(Throwable::getMessage);
@@ -243,6 +254,8 @@ public final class Storage implements AutoCloseable {
     public void check() {
         files.filter(opened -> mending.tryLock()).ifPresent(opened -> {
             try {
+                opened.log().inspect();
+                restoreIdentity(opened);
                 opened.failure().ifPresent(this::report);
                 if (signals.liveness().failure(Liveness.Cause.STORAGE).isPresent()) {
                     mend(opened);
@@ -252,6 +265,18 @@ public final class Storage implements AutoCloseable {
                 mending.unlock();
             }
         });
+    }
+
+    /** A node with a failed log is left alone, because an operator may be emptying its directory. */
+    private static void restoreIdentity(Files opened) {
+        try {
+            if (opened.log().failure().isEmpty() && opened.identity().restore()) {
+                LOG.warning(opened.disk().locate(IdentityFile.NAME)
+                        + " was deleted or changed under the running node, and is written again");
+            }
+        } catch (IOException e) {
+            LOG.log(FINE, "Cannot compare the identity with its file; the next check tries again", e);
+        }
     }
 
     /** Reports a failure of the storage, if there is one. */
@@ -343,7 +368,9 @@ public final class Storage implements AutoCloseable {
         try (Disk disk = files.get().disk();
                 SegmentedLog closing = files.get().log()) {
             LOG.log(FINE, () -> "Closing " + disk.locate("") + " at offset " + closing.end());
+            restoreIdentity(files.get());
         } finally {
+            files.get().log().takeNotices().forEach(LOG::warning);
             mending.unlock();
         }
     }
@@ -352,7 +379,7 @@ public final class Storage implements AutoCloseable {
     private void acceptLoss(SegmentedLog opened) {
         long known = identity.load().committed();
         if (opened.isLossy()) {
-            LOG.warning("Entries that this node had made durable are gone: it ends at offset " + opened.end()
+            LOG.warning("Entries that this node had made durable are gone, or may be: it ends at offset " + opened.end()
                     + ". It requests them from the other nodes, and does not count towards majorities until then");
         } else if (known > opened.end()) {
             LOG.warning("This node's log is older than its identity file: it ends at offset "
@@ -398,6 +425,7 @@ public final class Storage implements AutoCloseable {
             return;
         }
         committed.raise(log.start()); // only committed entries are trimmed
+        committed.raise(failed.storedCommitted());
         signals.liveness().recover(Liveness.Cause.STORAGE);
         signals.readOnlyMode().leave(ReadOnlyMode.Cause.STORAGE);
         LOG.info("Storage works again: opened and checked up to offset " + failed.end());

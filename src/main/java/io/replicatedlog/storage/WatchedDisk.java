@@ -112,6 +112,11 @@ final class WatchedDisk implements Disk {
     }
 
     @Override
+    public void requireOwn() throws IOException {
+        watch(disk::requireOwn);
+    }
+
+    @Override
     public void close() throws IOException {
         disk.close();
     }
@@ -126,6 +131,11 @@ final class WatchedDisk implements Disk {
         @Override
         public long size() throws IOException {
             return watch(file::size);
+        }
+
+        @Override
+        public boolean isInPlace() throws IOException {
+            return watch(file::isInPlace);
         }
 
         @Override

@@ -39,7 +39,8 @@ class ReplicaEpochTest extends ReplicaFixture {
                 Arguments.of(batch(SECOND, 1, 2, "").start(2), 2, "ab"),
                 Arguments.of(batch(SECOND, 0, letters(0, 1, "ab")).start(2), 2, "ab"),
                 Arguments.of(batch(SECOND, 1, 1, "").start(1).end(3), 1, "a"),
-                Arguments.of(batch(SECOND, 1, SampleRecords.records(conflicting)), 3, "abC"),
+                Arguments.of(
+                        batch(SECOND, 1, SampleRecords.records(conflicting)).start(2), 3, "abC"),
                 // Entries before the start of the epoch that have not been compared yet.
                 Arguments.of(batch(SECOND, 1, 1, "").start(3), 1, "abc"),
                 Arguments.of(batch(SECOND, 1, letters(1, 1, "b")).start(3), 2, "abc"),

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Votes for candidates, the calls that a node refuses after a vote, and the notifications of its own elections. */
@@ -45,7 +46,7 @@ class ReplicaVoteTest extends ReplicaFixture {
                         1,
                         1,
                         true,
-                        Optional.of(new Holdings(FIRST, 0, Map.of(NODE, 2L)))));
+                        Optional.of(new Holdings(FIRST, 0, Map.of(NODE, 2L, new UUID(8, 1), 1L)))));
         assertThat(identity.load().vote()).contains(new Vote(5, ONE));
         assertThat(identity.load().currentEpoch()).contains(FIRST);
     }
@@ -117,7 +118,7 @@ class ReplicaVoteTest extends ReplicaFixture {
 
         assertThat(refused.reason()).isEqualTo(Reason.FENCED);
         assertThat(refused.epoch()).isEqualTo(5);
-        assertThat(replica.status().committed()).isZero();
+        assertThat(identity.load().committed()).isZero();
     }
 
     @Test

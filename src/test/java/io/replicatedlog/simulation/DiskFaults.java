@@ -48,6 +48,30 @@ final class DiskFaults {
         }
     }
 
+    /** Harms one or two files of a node, and moves each directory away whose node asks an operator for that. */
+    void harmFiles() {
+        for (Node node : cluster.nodes) {
+            if (node.disk.requestForOperator().isPresent()) {
+                node.loseStorage();
+                node.startIfDown();
+            }
+        }
+        Node node = cluster.randomNode();
+        if (!run.isHealed()
+                && run.random.nextInt(4) == 0
+                && node.isUp()
+                && lossLimit.allowsLoss(node)
+                && cluster.nodes.stream().allMatch(Node::knowsLog)) {
+            if (run.random.nextBoolean()) {
+                node.kill();
+                run.time.after(1 + run.random.nextLong(Run.MAX_FAULT_MS), node::startIfDown);
+            }
+            for (int files = 1 + run.random.nextInt(2); files > 0; files--) {
+                node.harmFile();
+            }
+        }
+    }
+
     // --- older copies
 
     /** Copies the disk of a node, or replaces the disk by the copy. */

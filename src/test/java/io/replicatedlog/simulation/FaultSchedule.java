@@ -33,6 +33,9 @@ final class FaultSchedule {
         if (run.kind == Kind.ROT || run.kind == Kind.ERASED_ROT) {
             run.repeat(disks::flipBit);
         }
+        if (run.kind == Kind.HARMED_FILES) {
+            run.repeat(disks::harmFiles);
+        }
         if (run.kind == Kind.LOST_DISKS && run.random.nextBoolean()) {
             disks.rollBackBeforeElection();
         }

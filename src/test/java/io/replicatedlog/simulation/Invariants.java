@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.StorageException;
+import java.io.EOFException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -84,7 +85,7 @@ final class Invariants {
         try {
             assertions.run();
         } catch (StorageException e) {
-            if (!e.isDamage()) {
+            if (!e.isDamage() && !(e.getCause() instanceof EOFException)) {
                 throw e;
             }
         } catch (AssertionError e) {

@@ -31,7 +31,9 @@ enum Kind {
     /** As {@link #FAIL_OVERS}. Messages belong to streams, and some appends are erasures. */
     ERASURES,
     /** As {@link #ROT}, with the streams and erasures of {@link #ERASURES}. */
-    ERASED_ROT;
+    ERASED_ROT,
+    /** As {@link #FILE}, and another program empties, shortens or deletes files of a minority at a time. */
+    HARMED_FILES;
 
     private static final long FAULTS_MS = 3_000;
 
@@ -91,7 +93,8 @@ enum Kind {
     int nodes(Random random) {
         return switch (this) {
             case CHANGES -> 6;
-            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY, SHARED, ERASURES, ERASED_ROT -> 3 + random.nextInt(3);
+            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY, SHARED, ERASURES, ERASED_ROT, HARMED_FILES ->
+                3 + random.nextInt(3);
             case NETWORK, RESETS -> 2 + random.nextInt(4);
             default -> 1 + random.nextInt(7);
         };

@@ -27,6 +27,9 @@ final class LogInvariants {
     /** The epoch of this node whose start was last checked. */
     private Epoch checkedEpoch;
 
+    /** Set once the node is complete, until its storage is lost, damaged or an older copy. */
+    private boolean staysComplete;
+
     LogInvariants(Node node, Cluster cluster, Run run) {
         this.node = node;
         this.cluster = cluster;
@@ -36,6 +39,7 @@ final class LogInvariants {
     /** Allows the log to start lower, because its storage is lost, damaged or an older copy. */
     void storageLost() {
         lowestStart = 0;
+        staysComplete = false;
     }
 
     /** Checks the log after each step. */
@@ -45,6 +49,19 @@ final class LogInvariants {
             run.invariants.check(this::checkStart);
         }
         run.invariants.check(this::checkRetention);
+    }
+
+    /** Checks that no crash makes a node incomplete, and that no loss on a minority makes a node diverge. */
+    void checkNoFalseAlarm() {
+        run.invariants.check(() -> {
+            node.disk.storage().divergence().cause().ifPresent(why -> {
+                throw new AssertionError(node + ": " + why);
+            });
+            if (staysComplete && !node.disk.isComplete()) {
+                throw new AssertionError(node + " is incomplete, but has lost nothing");
+            }
+            staysComplete = !run.kind.isInMemory() && node.disk.isComplete() && !node.disk.hasEverLostEntries();
+        });
     }
 
     /** Checks that an append ends at the committed offset, and at the end of the log that clients can read. */

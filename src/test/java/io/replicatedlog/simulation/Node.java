@@ -83,6 +83,7 @@ final class Node {
             logInvariants.check();
             replicationInvariants.checkEpoch();
             replicationInvariants.checkSoleMember();
+            logInvariants.checkNoFalseAlarm();
         }
     }
 
@@ -171,6 +172,18 @@ final class Node {
             logInvariants.storageLost();
             run.history().storageLost(machine.name);
             processEnded(Fault.BIT_FLIPPED);
+        }
+    }
+
+    /** Empties, shortens or deletes one of the files. */
+    void harmFile() {
+        List<String> names = disk.files().list();
+        if (!names.isEmpty()) {
+            disk.harm(
+                    names.get(run.random.nextInt(names.size())),
+                    FileHarm.values()[run.random.nextInt(FileHarm.values().length)]);
+            storageLost();
+            processEnded(Fault.FILE_HARMED);
         }
     }
 

@@ -11,6 +11,7 @@ import io.replicatedlog.storage.PeerCopies;
 import io.replicatedlog.storage.Storage;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** The disk of a machine, with its faults, and the storage that the present process has opened on it. */
@@ -36,6 +37,9 @@ final class NodeDisk {
 
     private boolean hasFailed;
 
+    /** The reason why the last process has refused these files. */
+    private Optional<String> refusal = Optional.empty();
+
     /** The end of a hang. */
     private long hangsUntilMs;
 
@@ -44,6 +48,8 @@ final class NodeDisk {
 
     /** True from a loss until the node has copied all entries that it had acknowledged. */
     private boolean lacksEntries;
+
+    private boolean hasEverLostEntries;
 
     /** The end of the log before an older copy replaced it; 0 after any other loss. */
     private long endBeforeRollBack;
@@ -69,7 +75,8 @@ final class NodeDisk {
                     ? Storage.inMemory(Long.MAX_VALUE, fresh, signals)
                     : Storage.inFiles(files, bounds(), fresh, copies, signals, machine, left -> {});
         } catch (StorageException e) {
-            assertThat(e.isDamage()).as(e.getMessage()).isFalse();
+            assertThat(e.isDamage() && !isDamaged).as(e.getMessage()).isFalse();
+            refusal = e.isDamage() ? Optional.of(e.getMessage()) : Optional.empty();
             throw new ProcessEndedError();
         } catch (IOException e) {
             throw new ProcessEndedError();
@@ -131,6 +138,7 @@ final class NodeDisk {
         files = new SimulatedDisk(CAPACITY_BYTES);
         copy = null;
         isDamaged = false;
+        refusal = Optional.empty();
         lacksEntries(0, 0);
     }
 
@@ -170,10 +178,35 @@ final class NodeDisk {
         return true;
     }
 
+    /** Changes a file like another program, under a running process or without one. */
+    void harm(String name, FileHarm harm) {
+        harm.apply(files, name, run.random);
+        isDamaged = true;
+        lacksEntries(0, 0);
+        if (machine.isUp()) {
+            checkFilesSoon();
+        }
+    }
+
+    /** Replaces the files of a stopped process with a snapshot. */
+    void revertTo(SimulatedDisk snapshot) {
+        files = snapshot.copy();
+    }
+
+    /** The message with which the node asks an operator to move its directory away. */
+    Optional<String> requestForOperator() {
+        return machine.isUp() ? storage.failure().filter(why -> why.contains("No file was changed. Move")) : refusal;
+    }
+
     private void lacksEntries(long endBefore, long matchedBefore) {
         lacksEntries = true;
+        hasEverLostEntries = true;
         endBeforeRollBack = endBefore;
         matchedBeforeRollBack = matchedBefore;
+    }
+
+    boolean hasEverLostEntries() {
+        return hasEverLostEntries;
     }
 
     boolean isDamaged() {

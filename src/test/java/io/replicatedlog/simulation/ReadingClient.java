@@ -1,5 +1,10 @@
 package io.replicatedlog.simulation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.reading.LastEntry;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.ReadLevel;
 import java.util.function.LongConsumer;
 
@@ -10,6 +15,9 @@ final class ReadingClient {
     private final Run run;
     private long answers;
 
+    /** The last committed entry that a node has shown. */
+    private LastEntry last = LastEntry.START;
+
     ReadingClient(Cluster cluster, Run run) {
         this.cluster = cluster;
         this.run = run;
@@ -18,8 +26,24 @@ final class ReadingClient {
     void readUntilHealed() {
         if (!run.isHealed()) {
             read(cluster.randomNode(), () -> {});
+            if (!run.kind.isInMemory()) {
+                nameLastEntry(cluster.randomNode());
+            }
             run.time.after(1 + run.random.nextInt(100), this::readUntilHealed);
         }
+    }
+
+    /** Checks that no node takes a client for one of another history, however far that node lags behind. */
+    private void nameLastEntry(Node node) {
+        node.machine.execute(
+                node.machine.incarnation(),
+                () -> Failure.staged(() -> node.process().witnesses().await(last))
+                        .thenRun(() -> last = LastEntry.before(node.readableEnd(ReadLevel.COMMITTED), node.log())
+                                .orElse(last))
+                        .whenComplete((nothing, failure) -> run.invariants.check(
+                                () -> assertThat(Failure.unwrap(failure) instanceof OtherLogException)
+                                        .as("%s says that the log has lost %s", node, last)
+                                        .isFalse())));
     }
 
     /** Repeats a read until the node answers. */

@@ -99,7 +99,8 @@ public final class ClusterDocuments {
         "pendingErasures",
         "erasedBefore",
         "keptFiles",
-        "lastBackup"
+        "lastBackup",
+        "diverged"
     })
     public record StorageDocument(
             String kind,
@@ -109,7 +110,8 @@ public final class ClusterDocuments {
             Integer pendingErasures,
             Long erasedBefore,
             List<String> keptFiles,
-            BackupDocument lastBackup) {}
+            BackupDocument lastBackup,
+            String diverged) {}
 
     /** The last complete backup that a node has sent. */
     @JsonbPropertyOrder({"at", "before"})
@@ -132,7 +134,8 @@ public final class ClusterDocuments {
         "failedCalls",
         "lastError",
         "unhealthySince",
-        "otherRules"
+        "otherRules",
+        "diverged"
     })
     public record SecondaryOfPrimary(
             URI url,
@@ -146,7 +149,8 @@ public final class ClusterDocuments {
             int failedCalls,
             String lastError,
             String unhealthySince,
-            List<String> otherRules) {}
+            List<String> otherRules,
+            Boolean diverged) {}
 
     /** The state of the cluster on a secondary. */
     @JsonbPropertyOrder({

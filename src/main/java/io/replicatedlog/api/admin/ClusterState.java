@@ -204,7 +204,8 @@ class ClusterState {
                         .orElse(null),
                 Optional.of(rules.differences(status.member()))
                         .filter(kinds -> !kinds.isEmpty())
-                        .orElse(null));
+                        .orElse(null),
+                status.isDiverged() ? Boolean.TRUE : null);
     }
 
     private static Long boxed(OptionalLong value) {
@@ -270,6 +271,7 @@ class ClusterState {
                 storage.lastBackup()
                         .map(backup -> new BackupDocument(
                                 Instant.ofEpochMilli(backup.atMs()).toString(), backup.before()))
-                        .orElse(null));
+                        .orElse(null),
+                storage.divergence().cause().orElse(null));
     }
 }

@@ -16,6 +16,7 @@ import io.replicatedlog.protocol.ReplicationRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.storage.Storage;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.MediaType;
@@ -52,6 +53,9 @@ class Promotion {
     private PrimaryLog primaryLog;
 
     @Inject
+    private Storage storage;
+
+    @Inject
     private PrimaryClient toPrimary;
 
     /** @param body {@code {"node":URL}} */
@@ -74,7 +78,11 @@ class Promotion {
                     : confirmations.withConfirmedRefusal(() -> transferLeadership(named));
         }
         if (primary.isEmpty() && named.equals(self)) {
-            return startElection(self);
+            // The election of a diverged node would depose the primary, and then fail.
+            return storage.divergence()
+                    .cause()
+                    .map(why -> answer(Problem.response(ProblemType.CANNOT_LEAD, why)))
+                    .orElseGet(() -> startElection(self));
         }
         if (request.isForwarded()) {
             return answer(Problem.response(

@@ -3,6 +3,7 @@ package io.replicatedlog.api.append;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
@@ -55,6 +56,7 @@ public class AppendResource {
             IDEMPOTENCY_KEY,
             IDEMPOTENCY_SINCE,
             LogIds.HEADER,
+            LastEntries.HEADER,
             TRACE,
             "tracestate");
 

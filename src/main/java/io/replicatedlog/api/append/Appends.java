@@ -20,6 +20,8 @@ import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.StreamMovedException;
 import io.replicatedlog.primary.UnconfirmedRefusalException;
 import io.replicatedlog.protocol.Failure;
+import io.replicatedlog.reading.LastEntry;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
@@ -168,6 +170,12 @@ public class Appends {
                     "The primary comes back from a pause, and may have a successor; try again in a moment");
         }
 
+        Optional<LastEntry> lost =
+                sender.lastEntry().filter(last -> !node.witnesses().has(last));
+        if (lost.isPresent()) {
+            return refuseAfter(lost.get());
+        }
+
         // Write the entries, on this thread. A failure concerns only its own append.
         AppendIntake.Appender appender = node.intake().begin();
         List<CompletableFuture<AppendResult>> results = new ArrayList<>(items.size());
@@ -188,6 +196,17 @@ public class Appends {
                 result,
                 () -> appender.accepted().forEach(one -> node.pending().leave(one.outcome())));
         return result;
+    }
+
+    /** The true primary has every committed entry, unless the log has lost it. */
+    private CompletionStage<AppendResult> refuseAfter(LastEntry lost) {
+        return Failure.staged(() -> node.witnesses().await(lost)).handle((found, failure) -> {
+            throw Failure.unwrap(failure) instanceof OtherLogException other
+                    ? other
+                    : new RequestRefusedException(
+                            Reason.READ_ONLY,
+                            "This node cannot confirm that its log is current; try again in a moment");
+        });
     }
 
     private void requireNoRecordOfTrim(AppendRequest request) {

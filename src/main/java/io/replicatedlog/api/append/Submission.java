@@ -5,9 +5,11 @@ import io.replicatedlog.access.AccessRefusedException;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.WaitingClients.Client;
+import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -16,6 +18,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -47,13 +50,15 @@ public record Submission(
      *
      * @param credentials the headers with the token. The primary checks the token again, and trusts no other node's word
      * @param isForwarded whether another node has forwarded the request; then this node does not
+     * @param lastEntry the entry that the log must have; empty for any history
      */
     public record Sender(
             Client connection,
             Permit permit,
             Map<String, List<String>> credentials,
             SpanContext trace,
-            boolean isForwarded) {
+            boolean isForwarded,
+            Optional<LastEntry> lastEntry) {
 
         /** Must be called on the request's own thread. */
         public static Sender of(HttpHeaders headers, HttpServletRequest http, ClientAccess access) {
@@ -62,7 +67,8 @@ public record Submission(
                     access.permit(http),
                     Forwarder.passedOn(headers, Forwarder.CREDENTIALS),
                     Tracing.current(),
-                    headers.getHeaderString(Forwarder.FORWARDED) != null);
+                    headers.getHeaderString(Forwarder.FORWARDED) != null,
+                    LastEntries.of(http));
         }
     }
 
@@ -96,6 +102,7 @@ public record Submission(
     public static Submission of(Sender sender, AppendRequest request) {
         return new Submission(sender, List.of(new Item(request, null)), false, true, () -> {
             Map<String, List<String>> headers = new HashMap<>(sender.credentials());
+            sender.lastEntry().ifPresent(last -> headers.put(LastEntries.HEADER, List.of(last.toString())));
             headers.put(HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON));
             headers.put(
                     AppendResource.IDEMPOTENCY_KEY,

@@ -3,6 +3,7 @@ package io.replicatedlog.api.read;
 import static io.replicatedlog.primary.ReplicationMeters.described;
 
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
@@ -100,6 +101,7 @@ public class BackupResource {
             @Suspended AsyncResponse suspended) {
         ReadParameters.requireCommitted(level, "a backup is \"linearizable\", the default, or \"committed\"");
         Query.number("from", from, 0, 0, Query.MAX_OFFSET);
+        LastEntries.of(request); // refuses a wrong header before the hold
         logId();
         LogPages.requireReadable(log);
         CompletionStage<Void> confirmed = answers.awaitLevel(level == null ? "linearizable" : level)

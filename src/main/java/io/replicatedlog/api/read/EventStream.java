@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.reading.Cursor;
+import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.time.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -88,6 +89,18 @@ final class EventStream implements Runnable {
         });
     }
 
+    /** Ends the stream instead of starting it. A client of another history learns that none of its entries is sure to be left. */
+    void refuse(Throwable cause) {
+        run(() -> {
+            if (cause instanceof OtherLogException) {
+                StringBuilder cut = new StringBuilder();
+                new ReadFormat.Events(cut, asJson).cut(0);
+                send(cut.toString());
+            }
+            return false;
+        });
+    }
+
     /**
      * Sends all available events, then waits for more without a thread.
      *
@@ -97,6 +110,9 @@ final class EventStream implements Runnable {
         while (!node.mustEnd().getAsBoolean() && clock.nowMs() < untilMs) {
             StringBuilder events = new StringBuilder();
             if (cursor.advance(new ReadFormat.Events(events, asJson))) {
+                if (cursor.isOfAnotherHistory()) {
+                    return false; // the next connection finds out why
+                }
                 send(events.toString());
                 continue;
             }

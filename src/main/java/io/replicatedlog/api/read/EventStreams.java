@@ -3,11 +3,14 @@ package io.replicatedlog.api.read;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.OpenAnswer;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
+import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.reading.Subscriptions;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
@@ -16,6 +19,8 @@ import jakarta.inject.Inject;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.MediaType;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 
 /** Opens event streams. Thread-safe. */
 @ApplicationScoped
@@ -36,6 +41,9 @@ class EventStreams {
     @Inject
     private Searches searches;
 
+    @Inject
+    private ReadAnswers answers;
+
     /**
      * Sends the entries of a source until the client's token expires or is revoked.
      *
@@ -55,6 +63,9 @@ class EventStreams {
                 searches.limited(source, given, permit, () -> false); // the stream's heartbeats notice that
         Cursor cursor = node.logReads()
                 .follow(limited, given.times().from(node.storage().log(), from, source.end()));
+        Optional<LastEntry> last = LastEntries.of(suspended);
+        last.ifPresent(cursor::continueAfter);
+        CompletionStage<Void> continues = answers.awaitHistory(last);
         Runnable unsubscribe = subscriptions.subscribe();
         boolean isOpen = false;
         try {
@@ -64,7 +75,7 @@ class EventStreams {
                 unsubscribe.run();
                 answer.close();
             };
-            threads.writeToReader(new EventStream(
+            EventStream stream = new EventStream(
                     cursor,
                     asJson,
                     new EventStream.Node(
@@ -73,7 +84,9 @@ class EventStreams {
                     Clock.SYSTEM.nowMs() + forMs,
                     answer,
                     threads::writeToReader,
-                    end));
+                    end);
+            continues.whenComplete((same, failure) ->
+                    threads.writeToReader(failure == null ? stream : () -> stream.refuse(Failure.unwrap(failure))));
             isOpen = true;
         } finally {
             if (!isOpen) {

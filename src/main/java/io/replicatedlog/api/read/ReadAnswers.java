@@ -3,6 +3,7 @@ package io.replicatedlog.api.read;
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.Query;
@@ -13,6 +14,7 @@ import io.replicatedlog.http.WaitingClients;
 import io.replicatedlog.http.WaitingClients.Client;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
+import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
 import io.replicatedlog.reading.ReadRequest;
@@ -29,6 +31,7 @@ import jakarta.ws.rs.core.StreamingOutput;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -91,7 +94,7 @@ class ReadAnswers {
         }
         Function<Excerpt, Response> responses = format.responses(given);
         Client client = Client.of(request);
-        Runnable checkLogId = LogIds.repeatedCheck(request);
+        Runnable checkLog = repeatedCheck(request);
         Consumer<CompletableFuture<Void>> watch = wait -> clients.watch(client, wait, () -> wait.complete(null));
         return answer(
                 request,
@@ -100,7 +103,7 @@ class ReadAnswers {
                 () -> node.logReads()
                         .read(source, read, threads::writeToReader, watch)
                         .thenApply(excerpt -> {
-                            checkLogId.run();
+                            checkLog.run();
                             return responses.apply(excerpt);
                         }));
     }
@@ -111,18 +114,35 @@ class ReadAnswers {
         long limit = given.newestLimit();
         TimeRange times = given.times();
         boolean asJson = given.asJson();
-        Runnable checkLogId = LogIds.repeatedCheck(request);
+        Runnable checkLog = repeatedCheck(request);
         return answer(request, suspended, awaitLevel(given.level()), () -> {
             NewestFirst page = node.logReads().readNewest(source, from, limit, times);
-            checkLogId.run();
+            checkLog.run();
             return CompletableFuture.completedFuture(ReadFormat.response(page, source, node.logReads(), asJson));
         });
+    }
+
+    /** Checks after a wait that this node still has the log and the history that the client names. */
+    private Runnable repeatedCheck(HttpServletRequest request) {
+        Runnable checkLogId = LogIds.repeatedCheck(request);
+        Optional<LastEntry> last = LastEntries.of(request);
+        return () -> {
+            checkLogId.run();
+            last.ifPresent(node.witnesses()::requireStill);
+        };
+    }
+
+    /** Completes when this node has the entry that a client names. */
+    CompletionStage<Void> awaitHistory(Optional<LastEntry> last) {
+        return last.filter(named -> !node.witnesses().has(named))
+                .map(lacking -> shutdown.unlessStopped(node.witnesses().await(lacking)))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
     /** Completes when this node may answer a read of this level. */
     CompletionStage<Void> awaitLevel(String level) {
         return Query.isLinearizable(level)
-                ? shutdown.unlessStopped(node.linearizableReads().await())
+                ? shutdown.unlessStopped(node.witnesses().awaitPresent())
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -141,7 +161,9 @@ class ReadAnswers {
             Supplier<CompletionStage<Response>> answer) {
         Transfer transfer = Transfer.of(request);
         Permit permit = access.permit(request);
-        CompletionStage<Void> checked = ready.thenRun(LogIds.repeatedCheck(request));
+        Optional<LastEntry> last = LastEntries.of(request);
+        CompletionStage<Void> checked =
+                ready.thenRun(LogIds.repeatedCheck(request)).thenCompose(same -> awaitHistory(last));
         // All further steps are attached on the thread for readers, so none of them can run on the thread of the
         // request.
         return checked.handleAsync(

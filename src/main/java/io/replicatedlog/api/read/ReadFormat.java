@@ -2,6 +2,7 @@ package io.replicatedlog.api.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.reading.Cursor;
@@ -78,6 +79,7 @@ enum ReadFormat {
         if (this == HEADERS || excerpt.source().hasGaps()) {
             response.header(START, excerpt.log().start());
         }
+        excerpt.lastEntry().ifPresent(last -> response.header(LastEntries.HEADER, last.toString()));
         if (excerpt.isTrimmed()) {
             response.header(TRIMMED, true);
         }
@@ -158,7 +160,14 @@ enum ReadFormat {
             String line = cursor.source().hasGaps()
                     ? "id: " + (next - 1)
                     : ": end " + cursor.source().end();
-            return line + "\n\n" + event("position", next - 1, "{\"next\":" + next + "}");
+            return line + "\n\n"
+                    + event(
+                            "position",
+                            next - 1,
+                            "{\"next\":" + next
+                                    + cursor.lastEntry()
+                                            .map(last -> ",\"lastEntry\":\"" + last + "\"")
+                                            .orElse("") + "}");
         }
 
         @Override

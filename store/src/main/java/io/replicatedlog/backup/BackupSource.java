@@ -87,6 +87,12 @@ public record BackupSource(
         String path = "/api/v1/backup"
                 + before.map(content -> "?from=" + content.end()).orElse("");
         NodeCall call = call(isConfirmed ? path : path + (before.isEmpty() ? "?" : "&") + "level=committed");
+        // A diverged node refuses this header, and an operator must be able to save its entries.
+        if (isConfirmed && before.isPresent() && before.get().end() > 0) {
+            call.header(
+                    "Log-Last-Entry",
+                    (before.get().end() - 1) + "@" + before.get().lastEpoch());
+        }
         if (!isConfirmed && status(call) == HttpURLConnection.HTTP_BAD_REQUEST) {
             call.close();
             call = call(path); // an older node refuses the parameter, and has no other level
@@ -133,6 +139,14 @@ public record BackupSource(
         }
     }
 
+    /** The message for a log that does not continue a backup with this end. */
+    String reverted(long end) {
+        return "The log at " + url
+                + " was replaced by an older state, as after a revert of disks: it lacks the backup's entry at offset "
+                + (end - 1)
+                + ". Keep this backup, which may have the last copy of committed entries, and save the log to a new one";
+    }
+
     private String refusal(int status, String answer, Optional<Content> before) {
         long end = before.map(Content::end).orElse(0L);
         if (status == HttpURLConnection.HTTP_GONE && before.isPresent()) {
@@ -140,6 +154,11 @@ public record BackupSource(
                     + member(answer, "start").orElse("a later one")
                     + ": the entries between were trimmed and are not in the backup. Keep this file, and"
                     + " save the log to a new one";
+        }
+        if (member(answer, "type")
+                .filter(type -> type.endsWith(":log-replaced"))
+                .isPresent()) {
+            return reverted(end);
         }
         if (status == HttpURLConnection.HTTP_CONFLICT && before.isPresent()) {
             return "The backup ends at offset " + end + ", but " + url

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 public final class Restore {
 
     /** The default limits of a node. A node accepts segments of any size. */
-    private static final SegmentedLog.Limits LIMITS = new SegmentedLog.Limits(128 * 1024 * 1024, 0);
+    static final SegmentedLog.Limits LIMITS = new SegmentedLog.Limits(128 * 1024 * 1024, 0);
 
     private static final long FORCE_BYTES = 64L * 1024 * 1024;
 

@@ -2,9 +2,11 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -117,7 +119,10 @@ final class Save {
         Optional<Content> held = before;
         while (true) {
             BackupReader[] reader = new BackupReader[1];
-            try (InputStream in = node.open(held)) {
+            try (InputStream in = new BufferedInputStream(node.open(held))) {
+                if (held.isPresent()) {
+                    requireSameHistory(in, held.get());
+                }
                 BackupFile.Reader passOn = records -> {
                     progress.accept(records);
                     receiver.receive(reader[0].content().orElseThrow(), records);
@@ -138,6 +143,21 @@ final class Save {
                         + " command again");
             }
             held = now;
+        }
+    }
+
+    /** Looks at the beginning of the answer, without consuming it. The reader would take another history for damage. */
+    private void requireSameHistory(InputStream answer, Content held) throws IOException {
+        answer.mark(Part.BEGIN_BYTES);
+        byte[] beginning = answer.readNBytes(Part.BEGIN_BYTES);
+        answer.reset();
+        if (beginning.length == Part.BEGIN_BYTES
+                && Part.find(ByteBuffer.wrap(beginning))
+                        .filter(part -> part.log().equals(held.log())
+                                && part.from() == held.end()
+                                && part.previousEpoch() != held.lastEpoch())
+                        .isPresent()) {
+            throw new IOException(node.reverted(held.end()));
         }
     }
 

@@ -48,6 +48,11 @@ public final class NodeCall implements AutoCloseable {
         }
     }
 
+    /** Adds a header, before the request is sent. */
+    public void header(String name, String value) {
+        connection.setRequestProperty(name, value);
+    }
+
     private static int millis(Duration timeout) {
         return (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE);
     }

@@ -7,6 +7,7 @@ import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.net.URI;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,9 @@ import java.util.function.UnaryOperator;
 public final class IdentityFile implements IdentityStore {
 
     public static final String NAME = "identity";
+
+    /** The file beside this one in which a node notes that it has committed entries that its primary lacks. */
+    public static final String DIVERGED = "diverged";
 
     /** The versions have the same lines, and differ in the records of the storage. Releases that would misread those refuse the file. */
     private static final List<String> HEADINGS_BY_RECORDS =
@@ -51,23 +55,31 @@ public final class IdentityFile implements IdentityStore {
      * @throws IOException if the disk cannot be read or written
      */
     public static IdentityFile open(Disk disk, boolean isEmpty, UUID fresh) throws IOException {
-        Optional<byte[]> content = disk.read(NAME);
-        if (content.isEmpty() && !isEmpty) {
-            throw damaged(disk, "is missing, but the log has entries");
-        }
+        Optional<Identity> content = read(disk, isEmpty);
         if (content.isEmpty()) {
             Identity created = Identity.create(fresh);
             create(disk, created);
             return new IdentityFile(disk, created);
         }
-        return new IdentityFile(disk, decode(content.get(), disk));
+        return new IdentityFile(disk, content.get());
     }
 
     /**
-     * Creates the file; durable on return.
+     * Reads the file, and changes none.
      *
-     * @param disk without an identity file
+     * @param isEmpty as for {@link #open}
+     * @return empty if the file is missing
+     * @throws StorageException as {@link #open}
      */
+    public static Optional<Identity> read(Disk disk, boolean isEmpty) throws IOException {
+        Optional<byte[]> stored = disk.read(NAME);
+        if (stored.isEmpty() && !isEmpty) {
+            throw damaged(disk, "is missing, but the log has entries");
+        }
+        return stored.map(bytes -> decode(bytes, disk));
+    }
+
+    /** Creates or replaces the file; durable on return. */
     public static void create(Disk disk, Identity identity) throws IOException {
         disk.replace(NAME, encode(identity));
     }
@@ -98,6 +110,20 @@ public final class IdentityFile implements IdentityStore {
             }
             throw failed;
         }
+    }
+
+    /**
+     * Writes the file again if another program has deleted or changed it.
+     *
+     * @return whether that was needed
+     */
+    public synchronized boolean restore() throws IOException {
+        if (inDoubt || Arrays.equals(disk.read(NAME).orElse(null), encode(identity))) {
+            return false;
+        }
+        disk.requireOwn();
+        disk.replace(NAME, encode(identity));
+        return true;
     }
 
     /**

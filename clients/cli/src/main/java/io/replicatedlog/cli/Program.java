@@ -51,6 +51,7 @@ final class Program {
             CopyBackup.class,
             PruneArchive.class,
             SalvageDirectory.class,
+            PrepareReverted.class,
             Audit.class,
             PrintCompletion.class);
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", description = "Show the nodes. Fails unless the log accepts appends.")
+@Command(name = "status", description = "Show the nodes. Fails if the log accepts no appends, or a node has diverged.")
 final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
@@ -48,11 +48,11 @@ final class ShowStatus implements Callable<Integer> {
         List<AdminCalls.Answer> answers = calls.states(ShowStatus::acceptsAppends);
         AdminCalls.Answer best = calls.best(answers).orElseThrow(() -> AdminCalls.failure(answers));
         JsonObject state = best.body();
+        NodeStates states = NodeStates.around(best, calls, connection.urls());
         try (Lines out = shell.lines(true)) {
             if (isJson) {
                 out.write(state.toString());
             } else {
-                NodeStates states = NodeStates.around(best, calls, connection.urls());
                 table(state, states).writeTo(out);
                 out.write("Log " + text(state, "logId") + ", epoch " + text(state, "epoch") + ": start "
                         + text(state, "start") + ", committed " + text(state, "committed"));
@@ -61,6 +61,12 @@ final class ShowStatus implements Callable<Integer> {
             }
         } catch (Lines.ReaderGone e) {
             // The exit status still depends on the log.
+        }
+        if (!states.diverged().isEmpty()) {
+            throw new CommandFailure(
+                    "The log has lost committed entries, as after a revert of disks. Their last copy may be on "
+                            + String.join(", ", states.diverged())
+                            + ". Delete nothing there, and follow \"A diverged node\" in docs/troubleshooting.md");
         }
         obstacle(calls, best).ifPresent(cause -> {
             throw new CommandFailure("The log accepts no appends: " + cause);
@@ -123,7 +129,7 @@ final class ShowStatus implements Callable<Integer> {
         table.add(
                 self,
                 word(state, "role"),
-                failure.isEmpty() ? "healthy" : "failed",
+                health(self, failure.isEmpty() ? "healthy" : "failed", states),
                 text(state, "end"),
                 text(state, "lag"),
                 states.version(self).orElse("-"),
@@ -136,7 +142,7 @@ final class ShowStatus implements Callable<Integer> {
                 table.add(
                         text(node, "url"),
                         text(node, "state").equals("learner") ? "learner" : "secondary",
-                        word(node, "health"),
+                        health(text(node, "url"), word(node, "health"), states),
                         isUnknown ? "-" : text(node, "acknowledged"),
                         isUnknown ? "-" : text(node, "lag"),
                         states.version(text(node, "url")).orElse("-"),
@@ -158,6 +164,10 @@ final class ShowStatus implements Callable<Integer> {
                             problem(states.silence(url), List.of(), states.missingGuards(url))));
         }
         return table;
+    }
+
+    private static String health(String url, String otherwise, NodeStates states) {
+        return states.diverged().contains(url) ? "diverged" : otherwise;
     }
 
     private static String problem(String failure, List<String> otherRules, List<String> missingGuards) {

@@ -76,7 +76,8 @@ class EraseTest {
         assertThat(box.succeed("erase mail-* --until 2026-09-01T02:00:00+02:00 --reason 4711 --wait"))
                 .contains(
                         "The erasure is at offset 10\nWaiting for the nodes' files",
-                        secondary.url() + " keeps files that no erasure changes; delete them: cut-2\n",
+                        secondary.url()
+                                + " keeps files that no erasure changes; look at them, and then delete them: cut-2\n",
                         starting.url() + " did not answer");
         assertThat(sent())
                 .containsExactly("{\"streams\":\"mail-*\",\"until\":\"2026-09-01T00:00:00Z\",\"reason\":\"4711\"}");

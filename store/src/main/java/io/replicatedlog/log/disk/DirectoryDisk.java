@@ -17,8 +17,10 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -36,8 +38,13 @@ public final class DirectoryDisk implements Disk {
 
     private final Path directory;
     private final FileStore store;
-    private final FileChannel lock;
+    private final Optional<Object> directoryKey;
     private final FileAttribute<?>[] ofNewFiles;
+
+    /** Both are guarded by the monitor. */
+    private FileChannel lock;
+
+    private Optional<Object> lockKey;
 
     /**
      * Creates the directory if it is missing, and locks it.
@@ -50,12 +57,11 @@ public final class DirectoryDisk implements Disk {
         this.ofNewFiles = ofNewFiles.clone();
         this.directory = directory.toAbsolutePath().normalize();
         boolean made = Files.notExists(this.directory);
-        Path file = this.directory.resolve(LOCK);
         explained(this.directory, () -> Files.createDirectories(this.directory));
         this.store = explained(this.directory, () -> Files.getFileStore(this.directory));
-        this.lock = explained(file, () -> FileChannel.open(file, Set.of(CREATE, WRITE), ofNewFiles));
+        takeLock();
         try {
-            takeLock();
+            this.directoryKey = keyOf(this.directory);
             if (made) {
                 forceDirectory(this.directory.getParent());
             }
@@ -71,15 +77,55 @@ public final class DirectoryDisk implements Disk {
     }
 
     private void takeLock() throws IOException {
-        boolean isLocked;
+        Path file = directory.resolve(LOCK);
+        FileChannel opened = explained(file, () -> FileChannel.open(file, Set.of(CREATE, WRITE), ofNewFiles));
         try {
-            isLocked = lock.tryLock() != null;
+            if (!tryLock(opened)) {
+                throw new IOException("another process uses the directory " + directory);
+            }
+            lockKey = keyOf(file);
+        } catch (IOException e) {
+            opened.close();
+            throw e;
+        }
+        lock = opened;
+    }
+
+    private static boolean tryLock(FileChannel file) throws IOException {
+        try {
+            return file.tryLock() != null;
         } catch (OverlappingFileLockException e) {
-            isLocked = false; // this process itself holds the lock
+            return false; // this process itself holds the lock
         }
-        if (!isLocked) {
-            throw new IOException("another process uses the directory " + directory);
+    }
+
+    /** The system's id of the file that a path leads to; empty if there is no such file. */
+    private static Optional<Object> keyOf(Path file) throws IOException {
+        return explained(file, () -> {
+            try {
+                return Optional.of(Objects.requireNonNullElse(
+                        Files.readAttributes(file, BasicFileAttributes.class).fileKey(), file));
+            } catch (NoSuchFileException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    /** Takes the lock again if its file was deleted. */
+    @Override
+    public synchronized void requireOwn() throws IOException {
+        if (!lock.isOpen() || keyOf(directory.resolve(LOCK)).equals(lockKey)) {
+            return;
         }
+        if (!keyOf(directory).equals(directoryKey)) {
+            throw new IOException(
+                    directory
+                            + " was moved, deleted or replaced under the running node. Put the directory back, or restart the node, which the"
+                            + " other nodes then refill. If no other node has the log, first save it from this one with backup --level committed");
+        }
+        FileChannel deleted = lock;
+        takeLock();
+        deleted.close();
     }
 
     @Override
@@ -160,7 +206,7 @@ public final class DirectoryDisk implements Disk {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         lock.close();
     }
 
@@ -180,6 +226,7 @@ public final class DirectoryDisk implements Disk {
         private static final int PIECE_BYTES = 256 * 1024;
 
         private final Path path;
+        private final Optional<Object> key;
         private volatile FileChannel channel;
         private boolean closed;
 
@@ -190,11 +237,24 @@ public final class DirectoryDisk implements Disk {
         ChannelFile(Path path, FileAttribute<?>... ifNew) throws IOException {
             this.path = path;
             this.channel = explained(path, () -> FileChannel.open(path, Set.of(CREATE, READ, WRITE), ifNew));
+            try {
+                this.key = keyOf(path);
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+        }
+
+        @Override
+        public boolean isInPlace() throws IOException {
+            return key.isPresent() && key.equals(keyOf(path));
         }
 
         @Override
         public long size() throws IOException {
-            return explained(path, channel::size);
+            long[] size = {0};
+            access(open -> size[0] = open.size());
+            return size[0];
         }
 
         @Override

@@ -47,6 +47,13 @@ public interface Disk extends AutoCloseable {
     /** The path of this file, or of the directory for {@code ""}, for an operator. */
     String locate(String name);
 
+    /**
+     * Makes sure that the directory still belongs to this process.
+     *
+     * @throws IOException if the directory was moved, deleted or replaced
+     */
+    default void requireOwn() throws IOException {}
+
     /** Releases the directory to other processes. */
     @Override
     void close() throws IOException;

@@ -24,4 +24,9 @@ public interface DiskFile extends Closeable {
 
     /** Makes every earlier write and truncation durable. */
     void force() throws IOException;
+
+    /** Returns whether the name with which this file was opened still leads to it. Another program may delete or replace an open file. */
+    default boolean isInPlace() throws IOException {
+        return true;
+    }
 }

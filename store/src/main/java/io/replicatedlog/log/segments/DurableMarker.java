@@ -21,20 +21,32 @@ import java.util.zip.CRC32C;
  *  4  int64   durable offset
  * 12  int32   flags: 1 lossy, 2 full
  * 16  int32   CRC-32C of all preceding bytes
+ * 20  int32   magic "RLD3"
+ * 24  int64   committed offset
+ * 32  int32   CRC-32C of all preceding bytes
  * </pre>
+ *
+ * <p>Releases before 0.7.0 read and write only the first 20 bytes. The rest then fails its check, and counts as 0.
  */
 final class DurableMarker implements Closeable {
 
     static final String NAME = "durable";
 
     private static final int MAGIC = 0x524C4432;
+    private static final int MAGIC_OF_COMMITTED = 0x524C4433;
     private static final int LOSSY = 1;
     private static final int FULL = 2;
 
     /** Less than a sector, and so written atomically. */
-    private static final int BYTES = 20;
+    private static final int BYTES = 36;
 
-    private final DiskFile file;
+    private static final int BYTES_WITHOUT_COMMITTED = 20;
+
+    private final Disk disk;
+    private volatile DiskFile file;
+
+    /** The committed offset of the last write. */
+    private volatile long committed;
 
     /**
      * The content of the marker.
@@ -42,35 +54,62 @@ final class DurableMarker implements Closeable {
      * @param durable all entries below are forced
      * @param isLossy true if forced entries were lost, and the loss is not accepted yet
      * @param isFull true if appends were refused because the disk was full
+     * @param committed all entries below are committed; at most {@code durable}
      */
-    record Note(long durable, boolean isLossy, boolean isFull) {}
+    record Note(long durable, boolean isLossy, boolean isFull, long committed) {}
 
     DurableMarker(Disk disk) throws IOException {
+        this.disk = disk;
         this.file = disk.open(NAME);
     }
 
     /** The last note; empty if there is none, or it is damaged. */
     Optional<Note> read() throws IOException {
-        if (file.size() < BYTES) {
-            return Optional.empty();
-        }
-        ByteBuffer bytes = ByteBuffer.allocate(BYTES);
+        ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), BYTES));
         file.read(0, bytes);
         return decode(bytes.flip());
     }
 
     /** Empty if the content of the file is damaged. */
     static Optional<Note> decode(ByteBuffer bytes) {
-        if (bytes.limit() != BYTES) {
+        if (bytes.limit() < BYTES_WITHOUT_COMMITTED) {
             return Optional.empty();
         }
         int flags = bytes.getInt(12);
-        Note note = new Note(bytes.getLong(4), (flags & LOSSY) != 0, (flags & FULL) != 0);
-        return bytes.equals(encode(note)) ? Optional.of(note) : Optional.empty();
+        Note note = new Note(
+                bytes.getLong(4),
+                (flags & LOSSY) != 0,
+                (flags & FULL) != 0,
+                bytes.limit() < BYTES ? 0 : bytes.getLong(24));
+        int wrong = bytes.mismatch(encode(note));
+        if (wrong < 0) {
+            return Optional.of(note);
+        }
+        return wrong < BYTES_WITHOUT_COMMITTED
+                ? Optional.empty()
+                : Optional.of(new Note(note.durable(), note.isLossy(), note.isFull(), 0));
     }
 
     void write(Note note) throws IOException {
         file.write(0, encode(note));
+        committed = note.committed();
+    }
+
+    long committed() {
+        return committed;
+    }
+
+    /** Returns false if another program has deleted, replaced or shortened the file. Any thread may call this. */
+    boolean isIntact() throws IOException {
+        return file.isInPlace() && file.size() >= BYTES;
+    }
+
+    /** Writes the file anew; durable on return. */
+    void restore(Note note) throws IOException {
+        disk.replace(NAME, encode(note).array());
+        DiskFile before = file;
+        file = disk.open(NAME);
+        before.close();
     }
 
     void force() throws IOException {
@@ -87,8 +126,13 @@ final class DurableMarker implements Closeable {
                 .putInt(MAGIC)
                 .putLong(note.durable())
                 .putInt((note.isLossy() ? LOSSY : 0) | (note.isFull() ? FULL : 0));
+        return withChecksum(withChecksum(bytes).putInt(MAGIC_OF_COMMITTED).putLong(note.committed()))
+                .flip();
+    }
+
+    private static ByteBuffer withChecksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.array(), 0, bytes.position());
-        return bytes.putInt((int) crc.getValue()).flip();
+        return bytes.putInt((int) crc.getValue());
     }
 }

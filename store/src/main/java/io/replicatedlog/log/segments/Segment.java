@@ -176,6 +176,25 @@ final class Segment implements Closeable {
         }
     }
 
+    /** Returns whether the file lacks bytes that were written to it. */
+    boolean isShortened() throws IOException {
+        return size() > file.size();
+    }
+
+    /** @see DiskFile#isInPlace */
+    boolean isInPlace() throws IOException {
+        return file.isInPlace();
+    }
+
+    /** Replaces the content of a file with the bytes of this segment, unchecked. */
+    void copyTo(DiskFile copy) throws IOException {
+        copy.truncate(0);
+        long size = Math.min(size(), file.size());
+        for (long done = 0; done < size; done += WRITE_AGAIN_BYTES) {
+            copy.write(done, load(done, (int) Math.min(WRITE_AGAIN_BYTES, size - done)));
+        }
+    }
+
     /** Reads the whole segment and verifies every record, as {@link SegmentScan}. */
     SegmentScan scan(IntConsumer read) throws IOException {
         return new SegmentScan(file, first, size(), Long.MAX_VALUE, read);
@@ -188,6 +207,9 @@ final class Segment implements Closeable {
 
     private void write(ByteBuffer bytes) throws IOException {
         int size = size();
+        if (isShortened()) { // the write would restore the size, and hide the loss
+            throw new IOException("another program has shortened the file");
+        }
         try {
             file.write(size, bytes);
         } catch (IOException e) {

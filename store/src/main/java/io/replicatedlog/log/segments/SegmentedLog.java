@@ -12,6 +12,7 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.disk.DiskFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 import java.util.logging.Logger;
 
 /**
@@ -50,6 +52,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private static final Logger LOG = Logger.getLogger(SegmentedLog.class.getName());
 
     private static final String MARKER_FAILED = "Cannot write the marker of the durable offset";
+    private static final String RESTORED = " was deleted or damaged under the running node, and is written again";
 
     /** A rewrite stops the appends only while it copies about this much. */
     private static final int LAST_COPY_BYTES = 256 * 1024;
@@ -92,6 +95,14 @@ public final class SegmentedLog implements Log, AutoCloseable {
 
     private final ErasedMarker erased;
 
+    private final SegmentWatch watch;
+
+    /** True if a process has opened these files before, and so has forced the marker. */
+    private final boolean wasUsed;
+
+    /** The committed offset for the marker. */
+    private volatile LongSupplier committed = () -> 0;
+
     /** The greatest append boundary up to the end; at least the start. */
     private long boundary;
 
@@ -128,7 +139,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
 
     /** Opens a log without reporting the progress. */
     public SegmentedLog(Disk disk, Limits limits) throws IOException {
-        this(disk, limits, left -> {});
+        this(disk, limits, left -> {}, false);
     }
 
     /**
@@ -137,9 +148,12 @@ public final class SegmentedLog implements Log, AutoCloseable {
      *
      * @param progress receives the number of remaining segments before each one is opened, because there may be
      *     thousands; 0 at the end
+     * @param wasUsed whether other files prove that the log was opened before
      * @throws IOException if the disk cannot be read or written; the next start can open the log
      */
-    public SegmentedLog(Disk disk, Limits limits, IntConsumer progress) throws IOException {
+    public SegmentedLog(Disk disk, Limits limits, IntConsumer progress, boolean wasUsed) throws IOException {
+        this.wasUsed = wasUsed;
+        this.watch = new SegmentWatch(disk, notices::add);
         this.disk = disk;
         this.limits = limits;
         this.progress = progress;
@@ -210,7 +224,35 @@ public final class SegmentedLog implements Log, AutoCloseable {
         return Optional.ofNullable(failure.get());
     }
 
-    /** Returns whether durable entries of this node were missing when the log was opened. */
+    /** Returns whether a directory has a file with entries. Changes no file. */
+    public static boolean hasEntries(Disk disk) throws IOException {
+        for (String name : disk.list()) {
+            if (Segment.firstOf(name).isPresent()) {
+                try (DiskFile file = disk.open(name)) {
+                    if (file.size() > 0) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The committed offset that is stored with the durable one; at most that offset. */
+    public long storedCommitted() {
+        return marker.committed();
+    }
+
+    /**
+     * Stores this offset from now on, with each force and each {@link #inspect}. That costs no further force.
+     *
+     * @param offset the committed offset, a boundary of appends; must take no lock
+     */
+    public void storeCommitted(LongSupplier offset) {
+        committed = offset;
+    }
+
+    /** Returns whether durable entries of this node were missing when the log was opened, or may have been. */
     public boolean isLossy() {
         return isLossy;
     }
@@ -315,6 +357,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
                 diskSpace.queryAgain();
                 written = new Prefix(view.end(), boundary);
                 if (written.end() == durable.end()) {
+                    failure.attempt(MARKER_FAILED, this::writeCommitted);
                     return durable.end();
                 }
                 pending = view.segments().pendingForce();
@@ -337,7 +380,22 @@ public final class SegmentedLog implements Log, AutoCloseable {
 
     /** Writes the marker, without forcing it. The caller holds {@link #appending}. */
     private void writeMarker() throws IOException {
-        marker.write(new DurableMarker.Note(durable.end(), isLossy, diskSpace.isFull()));
+        marker.write(note());
+    }
+
+    /** Writes the marker if the committed offset has risen. The caller holds {@link #appending}. */
+    private void writeCommitted() throws IOException {
+        if (committedAndDurable() > marker.committed()) {
+            writeMarker();
+        }
+    }
+
+    private DurableMarker.Note note() {
+        return new DurableMarker.Note(durable.end(), isLossy, diskSpace.isFull(), committedAndDurable());
+    }
+
+    private long committedAndDurable() {
+        return Math.min(Math.max(marker.committed(), committed.getAsLong()), durable.boundary());
     }
 
     // Reading
@@ -408,6 +466,72 @@ public final class SegmentedLog implements Log, AutoCloseable {
                     failure.failed("Reading " + segment.locate(disk) + " failed", e);
                 }
             }
+        }
+    }
+
+    /**
+     * Looks for files that another program has changed, and stores the committed offset. A small file is written again at once. A changed
+     * segment becomes the {@link #failure}, which {@link #reopen} mends. Call it about once a second, from one thread at a time.
+     */
+    public void inspect() {
+        if (failure.get() != null) {
+            return;
+        }
+        try {
+            if (isSuspect()) {
+                checkFiles();
+            }
+            if (committedAndDurable() > marker.committed()) {
+                synchronized (appending) {
+                    failure.check();
+                    failure.attempt(MARKER_FAILED, this::writeCommitted);
+                }
+            }
+        } catch (StorageException e) {
+            LOG.log(FINE, "The log has failed", e);
+        }
+    }
+
+    /** Takes no lock, so appends and forces continue. */
+    private boolean isSuspect() {
+        Segments open = view.segments();
+        try {
+            return open != null
+                    && (watch.suspects(open)
+                            || !marker.isIntact()
+                            || open.start().isLostFrom(disk));
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private void checkFiles() {
+        synchronized (forcing) {
+            synchronized (appending) {
+                failure.check();
+                failure.attempt("The files of the log are not in order", () -> {
+                    watch.check(view.segments());
+                    restoreFiles();
+                });
+            }
+        }
+    }
+
+    /** Writes back what another program has removed, as far as this process still has it. The caller holds both locks. */
+    private void restoreFiles() throws IOException {
+        Segments open = view.segments();
+        if (open == null) {
+            return;
+        }
+        disk.requireOwn();
+        watch.save(open);
+        if (open.start().isLostFrom(disk)) {
+            open.start().store(disk);
+            notices.add(disk.locate(Start.NAME) + RESTORED);
+        }
+        if (!marker.isIntact()) {
+            marker.restore(note());
+            notices.add(disk.locate(DurableMarker.NAME) + RESTORED);
         }
     }
 
@@ -802,12 +926,23 @@ public final class SegmentedLog implements Log, AutoCloseable {
 
             boolean wasLossy = note.filter(DurableMarker.Note::isLossy).isPresent();
             isLossy = isLossy || wasLossy || noted.orElse(0) > opened.end();
-            marker.write(new DurableMarker.Note(opened.end(), isLossy, diskSpace.isFull()));
-            marker.force();
+            if (noted.isEmpty()
+                    && (wasUsed
+                            || opened.end()
+                                    > 0)) { // no crash leaves that, because the marker is forced before the first
+                // append
+                notices.add(disk.locate(DurableMarker.NAME)
+                        + " is missing or damaged, so the log may lack its newest entries");
+                isLossy = true;
+            }
 
             ReadView all = new ReadView(); // distinguishes damaged entries from trimmed ones and from disk failures
             all.show(opened);
             boundary = all.appendBoundaryAtOrBefore(opened.end());
+            long stored =
+                    Math.min(boundary, note.map(DurableMarker.Note::committed).orElse(0L));
+            marker.write(new DurableMarker.Note(opened.end(), isLossy, diskSpace.isFull(), stored));
+            marker.force();
         } catch (IOException | DamagedRecordException | RuntimeException e) {
             opened.close();
             throw e;
@@ -837,10 +972,27 @@ public final class SegmentedLog implements Log, AutoCloseable {
         } finally {
             synchronized (forcing) {
                 synchronized (appending) {
+                    saveBeforeClose();
                     failure.failed("The log is closed", new IOException("the node is stopping"));
                     closeFiles();
                 }
             }
+        }
+    }
+
+    /** The system frees a deleted file when it is closed. */
+    private void saveBeforeClose() {
+        try {
+            if (failure.get() == null) {
+                checkFiles();
+            }
+        } catch (StorageException e) {
+            notices.add(e.getMessage());
+        }
+        try {
+            restoreFiles();
+        } catch (IOException e) {
+            notices.add("Cannot write deleted files back: " + e.getMessage());
         }
     }
 
@@ -874,6 +1026,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
                 }
                 try {
                     failure.attempt("Cannot reopen the log in " + disk.locate(""), () -> {
+                        restoreFiles();
                         hideAfterDurable();
                         load(knownEnd());
                     });
@@ -960,6 +1113,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
         // every later trim.
         synchronized (forcing) {
             synchronized (appending) {
+                restoreFiles();
                 repair = new Repair(disk, damaged, limits, this::hadEntry);
             }
         }

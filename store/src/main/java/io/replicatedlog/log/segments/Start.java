@@ -51,6 +51,11 @@ record Start(long offset, long epoch) {
                 : Optional.empty();
     }
 
+    /** Returns whether this start needs a file, and that file is missing or damaged. */
+    boolean isLostFrom(Disk disk) throws IOException {
+        return offset > 0 && disk.read(NAME).flatMap(Start::decode).isEmpty();
+    }
+
     /** Stores the start; durable on return. */
     void store(Disk disk) throws IOException {
         disk.replace(NAME, encode());

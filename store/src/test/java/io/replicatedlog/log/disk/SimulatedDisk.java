@@ -161,6 +161,18 @@ public final class SimulatedDisk implements Disk {
         files.get(name).flip(bit);
     }
 
+    /** Shortens a file like another process, also for processes that have it open. */
+    public synchronized void shorten(String name, int size) {
+        files.get(name).truncate(size);
+        files.get(name).force();
+    }
+
+    /** Deletes a file like another process. A process that has the file open keeps its content. */
+    public synchronized void remove(String name) {
+        files.remove(name);
+        forced.remove(name);
+    }
+
     /** Copies the files, as processes see them, to another disk. */
     public synchronized SimulatedDisk copy() {
         SimulatedDisk copy = new SimulatedDisk(capacity);
@@ -294,6 +306,13 @@ public final class SimulatedDisk implements Disk {
         private OpenFile(String name, SimulatedFile content) {
             this.name = name;
             this.content = content;
+        }
+
+        @Override
+        public boolean isInPlace() {
+            synchronized (SimulatedDisk.this) {
+                return files.get(name) == content;
+            }
         }
 
         @Override

@@ -288,7 +288,7 @@ class LocalizedNamesTest {
                 segment,
                 appended.length == 0 ? new byte[0] : SampleRecords.encode(SampleRecords.entries(start, 2, appended)));
         try (DurableMarker marker = new DurableMarker(disk)) {
-            marker.write(new DurableMarker.Note(start + appended.length, false, false));
+            marker.write(new DurableMarker.Note(start + appended.length, false, false, 0));
             marker.force();
         }
     }

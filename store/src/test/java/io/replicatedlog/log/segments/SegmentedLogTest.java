@@ -38,14 +38,14 @@ class SegmentedLogTest extends LogContract {
         SegmentedLog.Limits oneEntry = new SegmentedLog.Limits(1, 0);
         List<Integer> remaining = new ArrayList<>();
 
-        try (SegmentedLog log = new SegmentedLog(disk, oneEntry, remaining::add)) {
+        try (SegmentedLog log = new SegmentedLog(disk, oneEntry, remaining::add, false)) {
             assertThat(remaining).containsExactly(0);
             for (int i = 0; i < 4; i++) {
                 append(log, 1, "message");
             }
         }
         remaining.clear();
-        try (SegmentedLog log = new SegmentedLog(disk, oneEntry, remaining::add)) {
+        try (SegmentedLog log = new SegmentedLog(disk, oneEntry, remaining::add, false)) {
             assertThat(log.end()).isEqualTo(4);
         }
 

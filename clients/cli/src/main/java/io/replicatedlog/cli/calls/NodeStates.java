@@ -9,7 +9,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -100,6 +102,22 @@ public final class NodeStates {
                 .filter(guard -> own != null && !ShownRules.has(own.body(), guard))
                 .filter(guard -> states.values().stream().anyMatch(other -> ShownRules.has(other.body(), guard)))
                 .toList();
+    }
+
+    /** The URLs of the nodes that keep committed entries that the primary lacks, by their own word or the primary's. */
+    public Set<String> diverged() {
+        Set<String> urls = new TreeSet<>();
+        states.forEach((url, state) -> {
+            if (state.body().get("storage") instanceof JsonObject storage && storage.containsKey("diverged")) {
+                urls.add(url);
+            }
+            if (state.body().get("secondaries") instanceof JsonArray secondaries) {
+                secondaries.getValuesAs(JsonObject.class).stream()
+                        .filter(node -> node.getBoolean("diverged", false))
+                        .forEach(node -> urls.add(node.getString("url")));
+            }
+        });
+        return urls;
     }
 
     /** The backup of this log that reaches furthest, among the last ones of the nodes that have answered. */

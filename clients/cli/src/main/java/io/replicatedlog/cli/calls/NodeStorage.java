@@ -30,7 +30,7 @@ public record NodeStorage(String url, int pendingErasures, long erasedBefore, Li
     public Optional<String> keptFilesLine() {
         return keptFiles.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                        url + " keeps files that no erasure changes; delete them: " + String.join(", ", keptFiles));
+                : Optional.of(url + " keeps files that no erasure changes; look at them, and then delete them: "
+                        + String.join(", ", keptFiles));
     }
 }

@@ -1,0 +1,60 @@
+package io.replicatedlog.election;
+
+import io.replicatedlog.protocol.NotConfirmedException;
+import io.replicatedlog.reading.LastEntry;
+import io.replicatedlog.reading.OtherLogException;
+import io.replicatedlog.storage.Storage;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Keeps a client that names its {@link LastEntry} from continuing in another history. A node that lacks the entry may only lag behind, so
+ * a refusal is a linearizable read. Thread-safe.
+ */
+public record Witnesses(Storage storage, LinearizableReads reads) {
+
+    /**
+     * Completes when this node has the entry; at once if it has the entry already.
+     *
+     * @return fails with an {@link OtherLogException} if the cluster has lost the entry, and with a {@link NotConfirmedException} if this node cannot tell
+     */
+    public CompletionStage<Void> await(LastEntry last) {
+        return has(last)
+                ? CompletableFuture.completedFuture(null)
+                : awaitPresent().thenRun(() -> {
+                    if (!last.isIn(storage.log())) {
+                        throw new OtherLogException(
+                                last,
+                                storage.identity()
+                                        .load()
+                                        .currentEpoch()
+                                        .orElseThrow()
+                                        .logId());
+                    }
+                });
+    }
+
+    /** Returns whether this node continues the history of an entry. A diverged node continues none. */
+    public boolean has(LastEntry last) {
+        return storage.divergence().cause().isEmpty() && last.isIn(storage.log());
+    }
+
+    /**
+     * Checks that a wait for entries has not changed the history.
+     *
+     * @throws NotConfirmedException so that the client asks again
+     */
+    public void requireStill(LastEntry last) {
+        if (!has(last)) {
+            throw new NotConfirmedException("The log of this node has changed during the read");
+        }
+    }
+
+    /** As {@link LinearizableReads#await}. A diverged node fails at once, with that cause. */
+    public CompletionStage<Void> awaitPresent() {
+        return storage.divergence()
+                .cause()
+                .<CompletionStage<Void>>map(why -> CompletableFuture.failedFuture(new NotConfirmedException(why)))
+                .orElseGet(reads::await);
+    }
+}
