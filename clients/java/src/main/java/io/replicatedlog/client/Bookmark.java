@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  *
  * <pre>{@code
  * Bookmark from = stored == null ? Bookmark.START : Bookmark.parse(stored);
- * log.feed("order-*").follow(from, event -> save(event, event.bookmark().toString())); // in one transaction
+ * log.feed("order-*").follow(from, event -> save(event, event.bookmark().text())); // in one transaction
  * }</pre>
  *
  * @param logId the id of the log; empty if it is unknown, and then any log is accepted
@@ -34,12 +34,16 @@ public record Bookmark(String logId, long offset) {
     }
 
     /**
-     * Parses the text that {@link #toString} returns. Also accepts an offset alone, and the text of a {@link Position};
+     * Parses the result of {@link #text} or {@link #toString}. Also accepts an offset alone, and the text of a {@link Position};
      * these name no log.
      *
      * @throws IllegalArgumentException if the text is none of these
      */
     public static Bookmark parse(String text) {
+        int separator = text.indexOf(';');
+        if (separator >= 0) {
+            return parse(text.substring(0, separator)).withLastEntry(Position.parse(text.substring(separator + 1)));
+        }
         if (text.contains("@")) {
             return new Bookmark("", Position.parse(text).offset() + 1);
         }
@@ -51,6 +55,25 @@ public record Bookmark(String logId, long offset) {
         return new Bookmark(
                 bookmark.group(2) == null ? "" : bookmark.group(2),
                 bookmark.group(1).equals("start") ? -1 : Long.parseLong(bookmark.group(1)));
+    }
+
+    /**
+     * Returns the last entry that the reader has passed; {@link Position#START} if that is unknown. A log whose disks were reverted keeps
+     * its id, but lacks this entry. A read from this bookmark then fails with a {@link LogReplacedException}, at nodes from release 0.7.0 on.
+     * The result is no component, so {@code equals} ignores it.
+     */
+    public Position lastEntry() {
+        return ReadDetails.of(this).lastEntry();
+    }
+
+    /** Returns this bookmark with a committed entry as its {@link #lastEntry}. */
+    public Bookmark withLastEntry(Position entry) {
+        return new ReadDetails("", false, false, entry).attachTo(new Bookmark(logId, offset));
+    }
+
+    /** Returns the text to store: that of {@link #toString}, and the {@link #lastEntry}. Clients before release 0.7.0 cannot parse it. */
+    public String text() {
+        return lastEntry().offset() < 0 ? toString() : this + ";" + lastEntry();
     }
 
     /** Returns the bookmark as text: the offset or {@code start}, then a slash and the id of the log if it is known. */

@@ -17,7 +17,7 @@ import java.util.function.Function;
  * The committed entries of one stream, of all streams with a prefix, or of the whole log. Entries come in the order of
  * the log, with the names of their streams. Created by {@link LogClient#feed(String)}.
  *
- * <p>Reads and followers fail with a {@link LogReplacedException} if their {@link Bookmark} is of another log.
+ * <p>Reads and followers fail with a {@link LogReplacedException} if their {@link Bookmark} is of another log, or of entries that the log has lost.
  *
  * <p><b>Threads.</b> As for {@link LogStream}.
  */
@@ -155,7 +155,7 @@ public class Feed {
     public Iterator<FeedPage> readPages(Bookmark from, Bookmark until, Level level) {
         Bookmark first = from.logId().isEmpty() ? new Bookmark(until.logId(), from.offset()) : from;
         return new FeedPages(
-                (place, limit) -> reader.stage(fetch(offset(place), place.logId(), limit, level, page -> page))
+                (place, limit) -> reader.stage(fetch(offset(place), place, limit, level, page -> page))
                         .toCompletableFuture(),
                 first,
                 Math.max(from.offset(), until.offset()));
@@ -209,7 +209,7 @@ public class Feed {
      * @param level as for {@link #read(Bookmark, int, Level)}
      */
     public CompletionStage<FeedPage> readEnd(Level level) {
-        return reader.stage(page("end", "", 1, level));
+        return reader.stage(page("end", Bookmark.START, 1, level));
     }
 
     /**
@@ -218,7 +218,7 @@ public class Feed {
      */
     public Flow.Publisher<FeedEvent> follow(Bookmark from) {
         Objects.requireNonNull(from, "from");
-        return reader.publisher(() -> new FeedEvents(selection, from));
+        return reader.publisher(() -> new FeedEvents(selection, from, reader::passed));
     }
 
     /**
@@ -227,12 +227,12 @@ public class Feed {
      * @param handler see {@link LogClient#follow(long, Level, Consumer)}
      */
     public Follower follow(Bookmark from, Consumer<? super FeedEvent> handler) {
-        return reader.follow(new FeedEvents(selection, from), handler);
+        return reader.follow(new FeedEvents(selection, from, reader::passed), handler);
     }
 
     /** @see LogStream#readLast */
     CompletionStage<FeedPage> readLast() {
-        return reader.stage(page("last", "", 1, Level.LINEARIZABLE));
+        return reader.stage(page("last", Bookmark.START, 1, Level.LINEARIZABLE));
     }
 
     /** @see LogStream#readAll */
@@ -265,27 +265,31 @@ public class Feed {
     }
 
     private CompletableFuture<FeedPage> page(Bookmark from, int limit, Level level) {
-        return page(offset(from), from.logId(), limit, level);
+        return page(offset(from), from, limit, level);
     }
 
     private static String offset(Bookmark from) {
         return from.offset() < 0 ? "" : Long.toString(from.offset());
     }
 
-    private CompletableFuture<FeedPage> page(String from, String logId, int limit, Level level) {
-        return fetch(from, logId, limit, level, FeedPages.Unparsed::parse);
+    private CompletableFuture<FeedPage> page(String from, Bookmark place, int limit, Level level) {
+        return fetch(from, place, limit, level, FeedPages.Unparsed::parse);
     }
 
     /** @param from the value of the parameter; empty for the first entry that the log still has */
     private <T> CompletableFuture<T> fetch(
-            String from, String logId, int limit, Level level, Function<FeedPages.Unparsed, T> parser) {
+            String from, Bookmark place, int limit, Level level, Function<FeedPages.Unparsed, T> parser) {
+        String logId = place.logId();
         String query = (from.isEmpty() ? "" : "from=" + from + "&") + "limit=" + limit + "&level=" + committed(level);
-        return reader.fetch(NodeRequest.read(selection.path() + selection.paging() + query, logId), reply -> {
+        NodeRequest request = NodeRequest.read(selection.path() + selection.paging() + query, logId);
+        return reader.fetch(request.after(place.lastEntry().toString()), reply -> {
+            Position last = place.lastEntry().furthest(Position.ofNode(reply.lastEntry())); // the node may lag behind
+            reader.passed(last);
             // A node reports lost entries only for one stream, and only if it is new enough to name its log.
             boolean isLossUnreported =
                     from.isEmpty() && (!selection.isStream() || reply.logId().isEmpty());
-            return parser.apply(
-                    new FeedPages.Unparsed(reply, reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported));
+            return parser.apply(new FeedPages.Unparsed(
+                    reply.after(last.toString()), reply.logId().isEmpty() ? logId : reply.logId(), isLossUnreported));
         });
     }
 

@@ -22,7 +22,8 @@ public sealed interface FeedEvent {
 
         @Override
         public Bookmark bookmark() {
-            return new Bookmark(logId, offset + 1);
+            return new Bookmark(logId, offset + 1)
+                    .withLastEntry(offset < 0 || epoch <= 0 ? Position.START : new Position(offset, epoch));
         }
 
         /**

@@ -3,17 +3,20 @@ package io.replicatedlog.client;
 import io.replicatedlog.client.internal.events.EventParser;
 import io.replicatedlog.client.internal.http.NodeRequest;
 import io.replicatedlog.client.internal.json.ClientJson;
+import jakarta.json.JsonObject;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The events of a subscription to a {@link Feed}. Committed entries of one log never change, so an offset and the id of
- * the log are enough to continue on any node. A bookmark without an id gets the id that the first node sends.
+ * the log are enough to continue on any node. The last entry shows a revert of disks. A bookmark without an id gets the id that the first node sends.
  *
  * <p>Not thread-safe.
  */
 final class FeedEvents implements Events<FeedEvent> {
 
     private final Selection selection;
+    private final Consumer<Position> passed;
     private String logId;
 
     /** The subscriber has all entries of the feed below this offset. */
@@ -24,7 +27,13 @@ final class FeedEvents implements Events<FeedEvent> {
 
     private boolean mustReconnect;
 
-    FeedEvents(Selection selection, Bookmark from) {
+    /** The last entry that the subscription has passed. */
+    private Position last;
+
+    /** @param passed receives each new value of {@link #last} */
+    FeedEvents(Selection selection, Bookmark from, Consumer<Position> passed) {
+        this.passed = passed;
+        this.last = from.lastEntry();
         this.selection = selection;
         this.logId = from.logId();
         this.next = Math.max(0, from.offset()); // from 0, a node reports the entries that a feed has lost
@@ -33,7 +42,8 @@ final class FeedEvents implements Events<FeedEvent> {
     @Override
     public NodeRequest startConnection() {
         mustReconnect = false;
-        return NodeRequest.read(selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), logId);
+        return NodeRequest.read(selection.path() + "from=" + next + "&level=" + Level.COMMITTED.parameter(), logId)
+                .after(last.toString());
     }
 
     @Override
@@ -55,7 +65,14 @@ final class FeedEvents implements Events<FeedEvent> {
     }
 
     private Bookmark bookmark(EventParser.Event event, String member) {
-        return new Bookmark(logId, ClientJson.number(event.data(), member));
+        JsonObject data = ClientJson.object(event.data());
+        pass(Position.ofNode(data.getString("lastEntry", "")));
+        return new Bookmark(logId, ClientJson.number(data, member)).withLastEntry(last);
+    }
+
+    private void pass(Position entry) {
+        last = last.furthest(entry);
+        passed.accept(last);
     }
 
     private List<FeedEvent> ifNew(FeedEvent event) {
@@ -71,6 +88,9 @@ final class FeedEvents implements Events<FeedEvent> {
             return List.of();
         }
         next = after;
+        if (event instanceof FeedEvent.Entry entry) {
+            pass(new Position(entry.offset(), entry.epoch()));
+        }
         return List.of(event);
     }
 

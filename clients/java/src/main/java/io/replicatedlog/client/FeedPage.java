@@ -30,7 +30,7 @@ public record FeedPage(List<FeedEvent.Entry> entries, Bookmark next, boolean tri
         return ReadDetails.of(this)
                 .attachTo(new FeedPage(
                         entries.stream().filter(entry -> entry.offset() < end).toList(),
-                        new Bookmark(next.logId(), Math.min(next.offset(), end)),
+                        new Bookmark(next.logId(), Math.min(next.offset(), end)).withLastEntry(next.lastEntry()),
                         trimmed,
                         start,
                         Math.min(committed, end)));

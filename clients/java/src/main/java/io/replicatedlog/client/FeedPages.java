@@ -60,7 +60,12 @@ final class FeedPages implements Iterator<FeedPage> {
             limit = (int) Math.min(
                     Feed.MAX_PAGE_ENTRIES,
                     1 + limit * PAGE_CHARS / page.reply().body().length());
-            next = from < end ? read.apply(new Bookmark(page.logId(), from), limit) : null;
+            next = from < end
+                    ? read.apply(
+                            new Bookmark(page.logId(), from)
+                                    .withLastEntry(Position.ofNode(page.reply().lastEntry())),
+                            limit)
+                    : null;
             return page.parse().before(until);
         } catch (RuntimeException e) { // a provider of JSON has several kinds
             throw new CompletionException(

@@ -229,9 +229,13 @@ public final class LogClientBuilder {
                 maxRequestMessages, maxRequestBytes, Integer.MAX_VALUE, Long.MAX_VALUE, timeout.toMillis(), false);
         int messageBytes = maxMessageBytes; // the builder may be used again
         return () -> {
+            Witness witness = new Witness(forReads.transport());
             LogWriter writer = new LogWriter(
-                    new Appender(forAppends, keys(), limits, completions.get()), messageBytes, CONSUMER_CLOSE_MS);
-            LogReader reader = new LogReader(forReads, completions, limits.timeoutMs());
+                    new Appender(forAppends.through(witness), keys(), limits, completions.get()),
+                    messageBytes,
+                    CONSUMER_CLOSE_MS);
+            LogReader reader =
+                    new LogReader(forReads.through(witness), completions, limits.timeoutMs(), witness::passed);
             return new LogClient(writer, reader, () -> {}) {
                 @Override
                 public Optional<String> failure() {

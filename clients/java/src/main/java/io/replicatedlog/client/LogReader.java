@@ -26,6 +26,7 @@ final class LogReader {
     private final Nodes nodes;
     private final Supplier<Completions> completions;
     private final long timeoutMs;
+    private final Consumer<Position> witness;
 
     /** Cancels the pending reads and the open subscriptions; one task for each. */
     private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
@@ -40,9 +41,19 @@ final class LogReader {
      * @param timeoutMs the time limit of a read, and of a subscription without a usable token
      */
     LogReader(Nodes nodes, Supplier<Completions> completions, long timeoutMs) {
+        this(nodes, completions, timeoutMs, entry -> {});
+    }
+
+    /** @param witness receives the last entry of each page and each event of a feed */
+    LogReader(Nodes nodes, Supplier<Completions> completions, long timeoutMs, Consumer<Position> witness) {
+        this.witness = witness;
         this.nodes = nodes;
         this.completions = completions;
         this.timeoutMs = timeoutMs;
+    }
+
+    void passed(Position entry) {
+        witness.accept(entry);
     }
 
     <T> CompletionStage<T> get(String path, Function<Reply, T> parser) {

@@ -50,6 +50,15 @@ public record Position(long offset, long epoch) {
                 "Invalid position \"" + text + "\": expected \"start\", or an offset and epoch such as 17@3");
     }
 
+    /** @param sent a node's {@code Log-Last-Entry}; anything else gives {@link #START} */
+    static Position ofNode(String sent) {
+        return TEXT.matcher(sent).matches() ? parse(sent) : START;
+    }
+
+    Position furthest(Position other) {
+        return other.offset > offset ? other : this;
+    }
+
     /** Returns the position as text, such as {@code 17@3}; {@code start} for {@link #START}. */
     @Override
     public String toString() {

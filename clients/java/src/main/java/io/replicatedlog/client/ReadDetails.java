@@ -7,18 +7,22 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Members of an entry or a page that the client has read, kept for as long as that object is reachable. Entries and pages are
- * released records: another component would break the record patterns of applications, and their comparisons with records that
+ * Members of an entry, a page or a bookmark that the client has read, kept for as long as that object is reachable. These are released records: another component would break the record patterns of applications, and their comparisons with records that
  * they construct. Thread-safe.
  *
  * @param writer empty for none
  * @param erased for a page, true if erased entries are left out
+ * @param lastEntry of a bookmark
  */
-record ReadDetails(String writer, boolean erased, boolean erasure) {
+record ReadDetails(String writer, boolean erased, boolean erasure, Position lastEntry) {
 
     private static final ReadDetails NONE = new ReadDetails("", false, false);
     private static final Map<Key, ReadDetails> ATTACHED = new ConcurrentHashMap<>();
     private static final ReferenceQueue<Record> COLLECTED = new ReferenceQueue<>();
+
+    ReadDetails(String writer, boolean erased, boolean erasure) {
+        this(writer, erased, erasure, Position.START);
+    }
 
     static ReadDetails ofPage(boolean erased) {
         return new ReadDetails("", erased, false);
@@ -28,7 +32,7 @@ record ReadDetails(String writer, boolean erased, boolean erasure) {
         for (Reference<?> key = COLLECTED.poll(); key != null; key = COLLECTED.poll()) {
             ATTACHED.remove(key);
         }
-        if (!writer.isEmpty() || erased || erasure) {
+        if (!writer.isEmpty() || erased || erasure || lastEntry.offset() >= 0) {
             ATTACHED.put(new Key(read, COLLECTED), this);
         }
         return read;

@@ -66,7 +66,7 @@ final class ReplyJson {
         return details(page)
                 .attachTo(new FeedPage(
                         Objects.requireNonNull(entries, "entries"),
-                        new Bookmark(logId, number(page, "next")),
+                        new Bookmark(logId, number(page, "next")).withLastEntry(Position.ofNode(reply.lastEntry())),
                         page.getBoolean("trimmed", isLossUnreported && start > 0),
                         start,
                         number(page, "committed")));

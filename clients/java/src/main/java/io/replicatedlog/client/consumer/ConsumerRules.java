@@ -611,6 +611,7 @@ final class ConsumerRules {
     private void startOver() {
         warnings.report(WARNING, "starts over at the position in the new log: the log was restored or replaced");
         unsubscribe();
+        world.forgetEntries();
         restart(0, 0, RetryPlan.NONE);
         hasSeenPosition = false;
         expected = null;

@@ -97,7 +97,7 @@ final class RunningConsumer implements LogConsumer {
     /** Set from the warning that the log is unreachable until the line that it is back. */
     private boolean isCutOff;
 
-    /** Replaced by the consumer's thread after the heap was full. */
+    /** Replaced by the consumer's thread after the heap was full, and for a replaced log. */
     private volatile LogClient log;
 
     private final FullHeap heap = new FullHeap();
@@ -532,6 +532,15 @@ final class RunningConsumer implements LogConsumer {
         @Override
         public Optional<String> whyLate() {
             return log.failure();
+        }
+
+        @Override
+        public void forgetEntries() {
+            tasks.add(() -> {
+                LogClient outdated = log;
+                log = clients.get();
+                outdated.close();
+            });
         }
 
         @Override

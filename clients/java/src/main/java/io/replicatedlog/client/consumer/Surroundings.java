@@ -46,6 +46,9 @@ interface Surroundings {
     void append(
             List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure);
 
+    /** Lets later requests accept a log that lacks the entries which were read so far. Earlier requests still name those entries. */
+    default void forgetEntries() {}
+
     /** Returns why the pending request has no answer, if that is known. */
     Optional<String> whyLate();
 

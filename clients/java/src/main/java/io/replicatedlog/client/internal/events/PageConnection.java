@@ -10,6 +10,7 @@ import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.json.ClientJson;
 import io.replicatedlog.client.internal.threads.Serial;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonObjectBuilder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -117,8 +118,10 @@ public final class PageConnection implements Connection {
         sentMs = nodes.time().nowMs();
         Matcher offset = FROM.matcher(request.path());
         String path = offset.replaceFirst(Long.toString(from)) + "&waitMs=" + waitMs;
-        CompletableFuture<Reply> reply =
-                nodes.send(node, NodeRequest.read(path, request.logId()), waitMs + nodes.answerTimeoutMs());
+        CompletableFuture<Reply> reply = nodes.send(
+                node,
+                NodeRequest.read(path, request.logId()).after(request.lastEntry()),
+                waitMs + nodes.answerTimeoutMs());
         cancel = () -> reply.cancel(true);
         reply.whenComplete((answer, failure) -> step(() -> {
             if (failure instanceof BearerToken.UnusableException) {
@@ -193,7 +196,12 @@ public final class PageConnection implements Connection {
         entries.forEach(entry -> events.add(new Event("entry", entry.toString())));
         from = Math.max(from, ClientJson.number(page, "next"));
         events.add(new Event(EventParser.ID, Long.toString(from - 1)));
-        events.add(new Event("position", "{\"next\":" + from + "}"));
+        JsonObjectBuilder position = ClientJson.newObject().add("next", from);
+        if (!request.lastEntry().isEmpty() && !reply.lastEntry().isEmpty() && committed >= from) {
+            request = request.after(reply.lastEntry());
+            position.add("lastEntry", reply.lastEntry());
+        }
+        events.add(new Event("position", position.build().toString()));
         return true;
     }
 }

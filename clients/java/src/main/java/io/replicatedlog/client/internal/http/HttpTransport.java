@@ -29,6 +29,7 @@ public final class HttpTransport implements Transport {
 
     private static final String EVENTS = "text/event-stream";
     private static final String LOG_ID = "Log-Id";
+    private static final String LAST_ENTRY = "Log-Last-Entry";
 
     private final Supplier<ClosableHttpClient> clients;
     private final List<String> nodes;
@@ -240,7 +241,8 @@ public final class HttpTransport implements Transport {
                     info.statusCode(),
                     1_000 * retryAfterS,
                     logId(info),
-                    info.statusCode() == 200 ? body : bearer.hideIn(body)));
+                    info.statusCode() == 200 ? body : bearer.hideIn(body),
+                    info.headers().firstValue(LAST_ENTRY).orElse("")));
             return null;
         }
 
@@ -273,6 +275,9 @@ public final class HttpTransport implements Transport {
         }
         if (!request.logId().isEmpty()) {
             builder.header(LOG_ID, request.logId());
+        }
+        if (!request.lastEntry().isEmpty()) {
+            builder.header(LAST_ENTRY, request.lastEntry());
         }
         bearer.addTo(builder);
         return builder.build();

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * @param logId the log for which the request is meant; empty for any log
  * @param type the media type of the body; empty for a read
  * @param body the messages of an append; never modified
+ * @param lastEntry the header {@code Log-Last-Entry}: an entry that the log must have; empty for none
  */
 public record NodeRequest(
         String path,
@@ -23,7 +24,8 @@ public record NodeRequest(
         OptionalLong expectedEnd,
         String logId,
         String type,
-        byte[] body) {
+        byte[] body,
+        String lastEntry) {
 
     /** The form of a log's id, which is safe in a header. */
     public static final Pattern LOG_ID = Pattern.compile("[A-Za-z0-9-]{0,64}");
@@ -31,6 +33,19 @@ public record NodeRequest(
     public static final String LINES = "application/x-ndjson";
 
     public static final String CONSUMERS = "/api/v1/consumers";
+
+    /** Creates a request that names no last entry. */
+    public NodeRequest(
+            String path,
+            String key,
+            OptionalLong since,
+            boolean isRepeated,
+            OptionalLong expectedEnd,
+            String logId,
+            String type,
+            byte[] body) {
+        this(path, key, since, isRepeated, expectedEnd, logId, type, body, "");
+    }
 
     public static NodeRequest read(String path) {
         return read(path, "");
@@ -74,11 +89,17 @@ public record NodeRequest(
                 expectedEnd,
                 logId,
                 type,
-                body);
+                body,
+                lastEntry);
     }
 
     /** Returns the request, marked as a repetition: the log may already have the messages. */
     public NodeRequest asRepeated() {
-        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body);
+        return new NodeRequest(path, key, since, true, expectedEnd, logId, type, body, lastEntry);
+    }
+
+    /** Returns the request, which only a log with this entry may answer. */
+    public NodeRequest after(String entry) {
+        return new NodeRequest(path, key, since, isRepeated, expectedEnd, logId, type, body, entry);
     }
 }

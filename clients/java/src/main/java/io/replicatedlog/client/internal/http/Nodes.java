@@ -35,4 +35,9 @@ public record Nodes(
             sent.cancel(true);
         }
     }
+
+    /** Returns the same nodes and route with another transport. */
+    public Nodes through(Transport other) {
+        return new Nodes(names, other, route, time, hasToken, answerTimeoutMs);
+    }
 }

@@ -5,8 +5,13 @@ package io.replicatedlog.client.internal.http;
  *
  * @param retryAfterMs the time that the client should wait before its next request to the node; 0 if not specified
  * @param logId the header {@code Log-Id}; empty if the answer has none
+ * @param lastEntry the header {@code Log-Last-Entry}; empty if the answer has none
  */
-public record Reply(int status, long retryAfterMs, String logId, String body) {
+public record Reply(int status, long retryAfterMs, String logId, String body, String lastEntry) {
+
+    public Reply(int status, long retryAfterMs, String logId, String body) {
+        this(status, retryAfterMs, logId, body, "");
+    }
 
     /**
      * Returns whether the request would fail on any node and at any time. Status 404 is not final: a server answers
@@ -14,5 +19,10 @@ public record Reply(int status, long retryAfterMs, String logId, String body) {
      */
     public boolean isFinal() {
         return status >= 300 && status < 500 && status != 404 && status != 408 && status != 429;
+    }
+
+    /** Returns the answer with another last entry. */
+    public Reply after(String entry) {
+        return new Reply(status, retryAfterMs, logId, body, entry);
     }
 }
