@@ -12,8 +12,9 @@ URL, EVENTS, SEED = sys.argv[1], int(sys.argv[2]), int(sys.argv[3])
 WORKERS, ORDERS, PER_COMMIT = 4, 50, 10
 
 
-def place(db: psycopg.Connection[tuple[int]], order: int) -> None:
+def place(db: psycopg.Connection[tuple[int]], order: int, level: psycopg.IsolationLevel) -> None:
     """The order's row gives the events their numbers. Another worker may be waiting for that row."""
+    db.isolation_level = level
     with db.transaction():
         db.execute(
             "WITH counted AS (UPDATE orders SET events = events + %s WHERE id = %s RETURNING events)"
@@ -32,9 +33,9 @@ def work(rng: random.Random) -> None:
                     if count >= EVENTS:
                         return
                     if count < allowed:
-                        place(db, rng.randrange(1, ORDERS + 1))
+                        place(db, rng.randrange(1, ORDERS + 1), rng.choice(list(psycopg.IsolationLevel)))
                     time.sleep(0.02)
-        except psycopg.OperationalError:
+        except psycopg.OperationalError:  # also a conflict about an order, at a higher isolation level
             time.sleep(0.2)
 
 

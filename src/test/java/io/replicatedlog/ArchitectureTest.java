@@ -73,7 +73,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("settings", List.of("log"));
         DEPENDENCIES.put("threads", List.of("time"));
         DEPENDENCIES.put("runtime", List.of("log"));
-        DEPENDENCIES.put("tls", List.of("settings"));
+        DEPENDENCIES.put("tls", List.of("calls", "settings"));
         DEPENDENCIES.put("rules", List.of("identity", "settings", "time"));
         DEPENDENCIES.put("access", List.of("rules", "runtime", "log", "settings", "time"));
         DEPENDENCIES.put("reading", List.of("search", "runtime", "log", "threads", "time"));

@@ -45,6 +45,8 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
     private static final String LEASE = "leaseMs";
     private static final String SERIAL = "serial";
     private static final String HOLD = "hold";
+    private static final String MIRROR = "mirror";
+    private static final String TABLE = "table";
 
     private static final int MAX_CHARACTERS = 40_000;
     private static final int MAX_TEXT_CHARACTERS = 300;
@@ -157,7 +159,18 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     /** Returns whether this is the report of a mirror, whose real position is in its database. */
     public boolean isOfMirror() {
-        return JsonValue.TRUE.equals(json.get("mirror"));
+        // A consumer of release 0.6.0 could take a report over, and keep the members that it does not know.
+        return JsonValue.TRUE.equals(json.get(MIRROR))
+                && !isDeleted()
+                && MIRROR.equals(json.getString(OWNER, json.containsKey(TABLE) ? MIRROR : ""));
+    }
+
+    /** The tables of two mirrors that have lately reported under this name; empty for no conflict. */
+    public Optional<String> rivals(long wallClockMs) {
+        return isOfMirror() && number("rivalUntil") > wallClockMs
+                ? Optional.of(ConsumerJson.oneLine(
+                        json.getString(TABLE, "") + " and " + json.getString("rival", ""), MAX_TEXT_CHARACTERS))
+                : Optional.empty();
     }
 
     public String streams() {
@@ -174,7 +187,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     /** Empty for none. */
     public String owner() {
-        return json.getString(OWNER, "");
+        return isOfMirror() ? MIRROR : json.getString(OWNER, "");
     }
 
     long leaseMs() {
@@ -183,7 +196,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     /** Returns whether the owner honours the lists of offsets. An older instance may have kept the mark of its predecessor. */
     boolean isOwnerAware() {
-        return !owner().isEmpty() && owner().equals(json.getString("aware", ""));
+        return isOfMirror() || !owner().isEmpty() && owner().equals(json.getString("aware", ""));
     }
 
     /** The reason why the owner's handler is unavailable; empty if it is not. */

@@ -94,6 +94,9 @@ public record ConsumerState(
         }
         List<String> problems = new ArrayList<>();
         silence(wallClockMs).ifPresent(problems::add);
+        position.rivals(wallClockMs)
+                .ifPresent(tables -> problems.add("two mirrors share this name, and hide each other's lag: " + tables
+                        + "; rename one with --consumer"));
         if (!position.waiting().isEmpty()) {
             problems.add("waits for its handler: " + position.waiting());
         }

@@ -2,6 +2,7 @@ package io.replicatedlog.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.replicatedlog.calls.Pem;
 import io.replicatedlog.settings.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.Settings;

@@ -7,6 +7,8 @@ import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.api.append.AppendResult.AppendAnswer;
 import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.api.append.Submission.Sender;
+import io.replicatedlog.consumers.ConsumerLog;
+import io.replicatedlog.consumers.MirrorNames;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
@@ -72,9 +74,11 @@ public class Appends {
     private ReplicationBean replication;
 
     private HeldAppends held;
+    private MirrorNames mirrors;
 
     @PostConstruct
     void open() {
+        mirrors = new MirrorNames(new ConsumerLog(node.shown(), node.streams()));
         HeldAppends.Node self = new HeldAppends.Node() {
             @Override
             public CompletionStage<AppendResult> attempt(Submission submission) {
@@ -201,12 +205,26 @@ public class Appends {
     /** The true primary has every committed entry, unless the log has lost it. */
     private CompletionStage<AppendResult> refuseAfter(LastEntry lost) {
         return Failure.staged(() -> node.witnesses().await(lost)).handle((found, failure) -> {
-            throw Failure.unwrap(failure) instanceof OtherLogException other
-                    ? other
-                    : new RequestRefusedException(
-                            Reason.READ_ONLY,
-                            "This node cannot confirm that its log is current; try again in a moment");
+            throw Failure.unwrap(failure) instanceof OtherLogException other ? other : unconfirmed();
         });
+    }
+
+    /** The status 403 ends the consumers of all releases. They would repeat any other refusal for ever. */
+    private CompletionStage<AppendResult> refuseName(AppendRequest request) {
+        return Failure.staged(node.witnesses()::awaitPresent)
+                .handleAsync(
+                        (present, failure) -> {
+                            String why = mirrors.conflict(request.streams(), request.messages())
+                                    .filter(any -> failure == null)
+                                    .orElseThrow(Appends::unconfirmed);
+                            return new AppendResult.Failed(Problem.of(ProblemType.FORBIDDEN, why));
+                        },
+                        threads::writeToReader);
+    }
+
+    private static RequestRefusedException unconfirmed() {
+        return new RequestRefusedException(
+                Reason.READ_ONLY, "This node cannot confirm that its log is current; try again in a moment");
     }
 
     private void requireNoRecordOfTrim(AppendRequest request) {
@@ -223,6 +241,10 @@ public class Appends {
             throw item.refusal();
         }
         AppendRequest request = item.request();
+        if (mirrors.conflict(request.streams(), request.messages()).isPresent()) {
+            return refuseName(request);
+        }
+
         long startNs = System.nanoTime();
         Append.Accepted one;
         try {

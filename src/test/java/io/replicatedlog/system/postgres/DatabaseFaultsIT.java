@@ -30,8 +30,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A service in Python commits events, while two relays, two mirrors, the primary and both databases are killed and paused. The reading
- * database and the log are restored, the log is trimmed, and a customer is erased. The model is the service's own table, which counts
+ * A service in Python commits events at each isolation level, while two relays, two mirrors, the primary and both databases are killed and paused. Both databases and the log are restored, the log is trimmed, and a customer is erased. The model is the service's own table, which counts
  * the events of each order. {@code -Dseeds.first} chooses other faults.
  */
 @Timeout(1_200)
@@ -116,6 +115,25 @@ class DatabaseFaultsIT {
                 .isEqualTo(model);
         assertThat(shop.one("SELECT count(*) FROM outbox WHERE NOT erases")).isEqualTo("" + model.size());
         assertThat(shop.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|0");
+        assertThat(reports.sql("SELECT stream, n FROM billed GROUP BY 1, 2 HAVING count(*) > 1"))
+                .isEmpty();
+        assertLaterEventOutlivesARestoreOfTheShop();
+    }
+
+    private void assertLaterEventOutlivesARestoreOfTheShop() {
+        String stream = "order-" + (1 + random.nextInt(50));
+        Path dump = shop.dump();
+        shop.sql("SELECT outbox_erase('" + stream + "');" + DatabaseCommands.insert(stream + " returned"));
+        soon().until(() -> "0".equals(shop.one("SELECT unsent FROM outbox_status")));
+
+        shop.restore(dump);
+        soon().until(() -> "0|2".equals(shop.one("SELECT unsent, lost FROM outbox_status")));
+
+        assertThat(shop.sql("SELECT FROM outbox WHERE NOT erases AND stream = '" + stream + "'"))
+                .isEmpty();
+        assertThat(cluster.awaitPrimary().admin().messages(stream)).containsExactly("returned");
+        soon().untilAsserted(() -> assertThat(reports.sql("SELECT message FROM orders WHERE stream = '" + stream + "'"))
+                .containsExactly("returned"));
     }
 
     private void startAll() throws Exception {
@@ -132,6 +150,11 @@ class DatabaseFaultsIT {
                 "CREATE TABLE orders AS SELECT id, 0 AS events FROM generate_series(1, 50) id; CREATE TABLE allowed AS SELECT 0 AS events");
         commands.outbox(shop.url(), "--create --once").output();
         commands.mirror(reports.url(), "--create --once").output();
+        reports.sql("""
+                CREATE TABLE billed (stream text, n int);
+                CREATE FUNCTION bill() RETURNS trigger LANGUAGE plpgsql AS $$
+                BEGIN INSERT INTO billed VALUES (NEW.stream, (NEW.data ->> 'n')::int); RETURN NULL; END $$;
+                CREATE TRIGGER bill AFTER INSERT ON orders FOR EACH ROW EXECUTE FUNCTION bill()""");
         relays.add(commands.start(commands.outbox(shop.url(), "")));
         relays.add(commands.start(commands.outbox(shop.url(writing.startPooler()), "")));
         mirrors.add(commands.start(commands.mirror(reports.url(), "")));
@@ -197,7 +220,7 @@ class DatabaseFaultsIT {
         cluster.start();
     }
 
-    /** The steps of the manual. The relays need none. */
+    /** The steps of the manual.  */
     private void restoreLog(Path backup) throws IOException {
         cluster.members.forEach(member -> member.node().kill());
         cluster.members.forEach(member -> member.node().moveDataAway());
@@ -208,7 +231,7 @@ class DatabaseFaultsIT {
             assertThat(mirror.awaitStatus()).isOne();
             assertThat(mirror.printed()).contains("The log was restored", "--rebuild");
         }
-        soon().until(() -> relays.stream().anyMatch(relay -> relay.printed().contains("rows again")));
+        commands.outbox(shop.url(), "--once --timeout 60").output();
         assertThat(commands.mirror(reports.url(), "--rebuild --once").output(1)).contains("--trimmed keep");
         commands.mirror(reports.url(), "--rebuild --trimmed keep --once").output();
         for (Program mirror : mirrors) {

@@ -163,6 +163,38 @@ class MirrorIT extends BesideDatabase {
     }
 
     @Test
+    void shouldRefuseAConsumerAndShowASecondMirrorUnderItsName() {
+        append("order-1", "a");
+        mirror("");
+
+        assertThat(commands.of("consume orders order-* --until-end -- cat", DatabaseCommands.OF_MIRROR)
+                        .output(1))
+                .contains("belongs to a mirror");
+        assertThat(log.get("/api/v1/consumers/orders").body()).contains("\"problems\":[]", "\"owner\":\"mirror\"");
+
+        String first = db.name;
+        db = postgres.newDatabase();
+        assertThat(mirror("")).contains("Another mirror, " + first);
+        assertThat(log.get("/api/v1/consumers/orders").body()).contains("two mirrors share this name", first, db.name);
+    }
+
+    @Test
+    void shouldPreviewARebuildAndKeepNoTrimmedRowOfAnotherStream() {
+        List.of("order-1", "order-12", "order-2").forEach(stream -> append(stream, "a"));
+        mirror("");
+        trimAll();
+        String narrower = "mirror orders order-1* --once --rebuild --trimmed keep --database " + db.url();
+
+        assertThat(commands.of(narrower + " --dry-run", DatabaseCommands.OF_MIRROR)
+                        .output())
+                .contains("from order-* to order-1*", "would delete 1 of 3 rows");
+        assertThat(db.sql(ROWS)).hasSize(3);
+
+        commands.of(narrower, DatabaseCommands.OF_MIRROR).output();
+        assertThat(db.sql(ROWS)).containsExactly("order-1 a", "order-12 a");
+    }
+
+    @Test
     void shouldStopAtATrimPastItsPositionAndDropNoRowUnasked() {
         append("order-1", "kept");
         append("order-2", "erased later");

@@ -180,6 +180,40 @@ class OutboxIT extends BesideDatabase {
     }
 
     @Test
+    void shouldRepeatAnErasureThatARestoredDatabaseHasLostAndKeepLaterEvents() {
+        relay("");
+        db.sql(insert("order-1 address"));
+        Path dump = db.dump();
+        db.sql("SELECT outbox_erase('order-1');" + insert("order-1 returned"));
+        relay("");
+        db.restore(dump);
+        db.sql(insert("order-1 newest"));
+
+        relay("");
+
+        assertThat(orders(log)).containsExactly("order-1 returned", "order-1 newest");
+        assertThat(db.sql("SELECT message FROM outbox WHERE NOT erases")).containsExactly("newest");
+    }
+
+    @Test
+    void shouldSendNothingFromACopyOfPinnedTables() {
+        assertThat(relay("--pin")).contains("Pinned");
+        Path dump = db.dump();
+        db.restore(dump);
+        db.sql(insert("order-1 real"));
+        relay("");
+        db = postgres.newDatabase();
+        db.restore(dump);
+        db.sql(insert("order-2 masked") + "SELECT outbox_erase('order-1')");
+
+        assertThat(commands.outbox(db.url(), "--pin --create").output(1)).contains("is a copy", "--move-pin");
+        assertThat(orders(log)).containsExactly("order-1 real");
+
+        commands.outbox(db.url(), "--move-pin").output();
+        assertThat(orders(log)).containsExactly("order-2 masked");
+    }
+
+    @Test
     void shouldKeepTheOrderOfRowsThatAreRestoredIntoExistingTables() {
         relay("");
         db.sql(insert("order-1 first", "order-1 second"));

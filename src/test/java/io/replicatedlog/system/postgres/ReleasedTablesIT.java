@@ -1,5 +1,6 @@
 package io.replicatedlog.system.postgres;
 
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Gate;
@@ -12,10 +13,14 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
+import io.replicatedlog.system.fixture.Program;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -109,6 +114,45 @@ class ReleasedTablesIT {
                         "DELETE to be erased",
                         "INSERT behind an unsent erasure",
                         "INSERT new");
+    }
+
+    @Test
+    void shouldMigrateBesideAServiceAndRunningCommands() throws SQLException {
+        Db shop = load("outbox.sql");
+        Db reports = load("mirror.sql");
+        // Another outbox and other streams, because the tests share the log.
+        shop.sql(
+                "DELETE FROM outbox WHERE sent_at IS NOT NULL OR erases; UPDATE outbox SET stream = 'migrated'; UPDATE outbox_state SET name = 'migrated'");
+        reports.sql("TRUNCATE invoices; UPDATE invoices_state SET streams = 'migrated'");
+        List<String> expected = new ArrayList<>(shop.sql("SELECT message FROM outbox ORDER BY place"));
+        try (DatabaseCommands commands = new DatabaseCommands(node.url());
+                Connection service = shop.connect()) {
+            Program relay = commands.start(commands.of("outbox migrated --database " + shop.url()));
+            Program mirror = commands.start(
+                    commands.of("mirror invoices migrated --consumer migrated --database " + reports.url()));
+            soon().until(() -> reports.sql("SELECT FROM invoices").size() == expected.size());
+            assertThat(List.of(relay.printed(), mirror.printed()))
+                    .allSatisfy(notes -> assertThat(notes).containsOnlyOnce("--print-migration"));
+            relay.close();
+            shop.sql(DatabaseCommands.insert("migrated unsent during the migration"));
+            service.setAutoCommit(false);
+            Postgres.run(service, DatabaseCommands.insert("migrated open during the migration"));
+
+            shop.sql(Program.jar("outbox", "--print-migration").output().repeat(2));
+            reports.sql(Program.jar("mirror", "invoices", "--print-migration")
+                    .output()
+                    .repeat(2));
+            shop.sql(DatabaseCommands.insert("migrated after the migration"));
+            service.commit();
+
+            assertThat(commands.of("outbox migrated --pin --once --database " + shop.url())
+                            .output())
+                    .doesNotContain("--print-migration");
+            expected.addAll(List.of("unsent during the migration", "after the migration", "open during the migration"));
+            soon().untilAsserted(() -> assertThat(reports.sql("SELECT message FROM invoices ORDER BY log_offset"))
+                    .isEqualTo(expected));
+            assertThat(reports.one("SELECT last_entry FROM invoices_state")).contains("@");
+        }
     }
 
     @Test

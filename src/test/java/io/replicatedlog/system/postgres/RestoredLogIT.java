@@ -2,6 +2,7 @@ package io.replicatedlog.system.postgres;
 
 import static io.replicatedlog.system.fixture.DatabaseCommands.insert;
 import static io.replicatedlog.system.fixture.DatabaseCommands.orders;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -65,6 +66,95 @@ class RestoredLogIT {
             commands.outbox(db.url(), "--once " + stopped.substring(stopped.indexOf("--resend")))
                     .output();
             assertThat(orders(node.client())).containsExactly("order-1 a");
+        }
+    }
+
+    @Test
+    void shouldNoticeARevertAndMoveResentEventsWithoutActingTwice() throws IOException {
+        try (Postgres postgres = new Postgres();
+                LibertyNode node = LibertyCluster.node(
+                                "reverted-log", "node", Map.of("REPLICATEDLOG_EXPIRE", "outbox:*=1d"))
+                        .launch()
+                        .awaitReady();
+                DatabaseCommands commands = new DatabaseCommands(node.url())) {
+            Db db = postgres.newDatabase();
+            soon().until(node::leads);
+            assertThat(commands.outbox(db.url(), "--create --once").output()).containsOnlyOnce("outbox:*=1d");
+            db.sql(insert("order-1 with an expired receipt"));
+            commands.outbox(db.url(), "--once").output();
+            post(node.client(), "erase", "{'streams':'outbox:*'}");
+            db.sql(insert("order-1 kept"));
+            commands.outbox(db.url(), "--once").output();
+            commands.mirror(db.url(), "--create --once").output();
+            node.freeze();
+            Path snapshot = node.copyData();
+            node.thaw();
+            db.sql(insert("order-2 same", "order-2 same", "order-2 other"));
+            commands.outbox(db.url(), "--once").output();
+            node.client().append("order-9", "direct", 1, 5_000);
+            commands.mirror(db.url(), "--once").output();
+            long end = node.client().end();
+            db.sql("""
+                    CREATE TABLE changes (change text);
+                    CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN INSERT INTO changes VALUES (TG_OP); RETURN NULL; END $$;
+                    CREATE TRIGGER note AFTER INSERT OR DELETE ON orders FOR EACH ROW EXECUTE FUNCTION note()""");
+
+            node.kill();
+            node.restore(snapshot);
+            node.launch().awaitReady();
+            soon().until(node::leads);
+            node.client().append("order-9", "direct", 1, 5_000); // at the offset of a row that it overtakes
+            while (node.client().end() <= end) {
+                node.client().append("uses a lost offset", 1);
+            }
+
+            assertThat(commands.mirror(db.url(), "").output(1)).contains("reverted", "--rebuild");
+            assertThat(commands.outbox(db.url(), "--once").output()).contains("older state", "Sending 3 rows again");
+            assertThat(commands.mirror(db.url(), "--rebuild --once").output()).contains("updated 4 rows");
+            assertThat(db.sql("SELECT stream || ' ' || message FROM orders ORDER BY log_offset"))
+                    .isEqualTo(orders(node.client()))
+                    .containsExactly(
+                            "order-1 with an expired receipt",
+                            "order-1 kept",
+                            "order-9 direct",
+                            "order-2 same",
+                            "order-2 same",
+                            "order-2 other");
+            assertThat(db.sql("SELECT * FROM changes")).isEmpty();
+        }
+    }
+
+    @Test
+    void shouldRefuseAnOldOffsetAndDoubleNoRowOfAnExpiredReceipt(@TempDir Path folder) throws IOException {
+        try (Postgres postgres = new Postgres();
+                LibertyNode node = LibertyCluster.node("expired-receipts", "node", Map.of())
+                        .launch()
+                        .awaitReady();
+                DatabaseCommands commands = new DatabaseCommands(node.url())) {
+            Db db = postgres.newDatabase();
+            soon().until(node::leads);
+            commands.outbox(db.url(), "--create --once").output();
+            db.sql(insert("order-1 a"));
+            commands.outbox(db.url(), "--once").output();
+            post(node.client(), "erase", "{'streams':'outbox:*'}");
+            commands.of("backup " + folder.resolve("backup")).output();
+            long secret = node.client().append("order-7", "secret", 1, 5_000).offset();
+            String noted = commands.of("erase --offset " + secret)
+                    .output()
+                    .replaceFirst("(?s).*list of erasures: ([^\n]*).*", "$1");
+            db.sql(insert("order-1 innocent"));
+            commands.outbox(db.url(), "--once").output();
+
+            restore(node, commands, folder.resolve("backup"));
+            String stopped = commands.outbox(db.url(), "").output(1);
+            assertThat(stopped).contains("would double them");
+            db.sql(stopped.replaceFirst("(?s).*(DELETE FROM [^.]*).*", "$1"));
+            commands.outbox(db.url(), "--once " + stopped.substring(stopped.lastIndexOf("--resend")))
+                    .output();
+
+            assertThat(db.one("SELECT log_offset FROM outbox")).isEqualTo("" + secret);
+            assertThat(commands.of("erase " + noted).output(1)).contains("This is not log", "nothing was erased");
+            assertThat(orders(node.client())).containsExactly("order-1 a", "order-1 innocent");
         }
     }
 

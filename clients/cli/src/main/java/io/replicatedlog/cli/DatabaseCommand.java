@@ -45,7 +45,10 @@ abstract class DatabaseCommand implements Callable<Integer> {
     @Option(names = "--print-schema", description = "Only print the SQL that creates the tables, for a migration.")
     boolean printsSchema;
 
-    @Option(names = "--create", description = "First create the tables, if they are missing.")
+    @Option(names = "--print-migration", description = "Only print the SQL that upgrades the tables of release 0.6.0.")
+    boolean printsMigration;
+
+    @Option(names = "--create", description = "First create the tables, if they are missing. Empty ones begin anew.")
     boolean creates;
 
     @Option(names = "--once", description = "End when nothing is left to do, or at the first outage.")
@@ -67,9 +70,9 @@ abstract class DatabaseCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         Schema schema = valid(this::schema);
-        if (printsSchema) {
+        if (printsSchema || printsMigration) {
             try (Lines out = shell.lines(false)) {
-                out.write(schema.script().stripTrailing());
+                out.write((printsSchema ? schema.script() : schema.migration()).stripTrailing());
             }
             return 0;
         }

@@ -26,6 +26,7 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import picocli.CommandLine.Command;
@@ -59,6 +60,12 @@ final class Erase implements Callable<Integer> {
 
     @Option(names = "--offset", paramLabel = "OFFSET", description = "One entry, in place of STREAM.")
     Long offset;
+
+    @Option(
+            names = "--log-id",
+            paramLabel = "ID",
+            description = "The log that the offset belongs to. A restored log refuses the erasure.")
+    UUID logId;
 
     @Option(
             names = "--reason",
@@ -96,7 +103,9 @@ final class Erase implements Callable<Integer> {
         Answer state = calls.state();
         long committed = state.body().getJsonNumber("committed").longValue();
         // The request is repeated until its entry is committed, so it must not name an entry that is still to come.
-        if (offset != null && offset >= committed) {
+        if (offset != null
+                && offset >= committed
+                && (logId == null || logId.toString().equals(state.body().getString("logId", "")))) {
             throw new CommandFailure("Offset " + offset + " is not committed: the log ends at " + committed + " at "
                     + state.node() + "; " + NOTHING_ERASED);
         }
@@ -109,6 +118,11 @@ final class Erase implements Callable<Integer> {
         Answer answer = calls.request("POST", PATH, body(isDryRun), any -> true);
         if (answer.type().endsWith(":not-found")) {
             throw new CommandFailure("A node is older than 0.4.0, and cannot erase; upgrade all nodes first");
+        }
+        if (answer.type().endsWith(":log-replaced")) {
+            throw new CommandFailure("This is not log " + logId
+                    + ", so its offsets may mean other entries. Find the message again with read --where or --contains; "
+                    + NOTHING_ERASED);
         }
         if (answer.type().endsWith(":trimmed")) {
             throw new CommandFailure(
@@ -133,6 +147,10 @@ final class Erase implements Callable<Integer> {
                 .reached("the messages are hidden, but files may still have them; repeat the command with --wait");
         if (!isJson) {
             shell.print(done);
+            if (offset != null && state.body().containsKey("logId")) {
+                shell.print("For your list of erasures: --offset " + offset + " --log-id "
+                        + state.body().getString("logId"));
+            }
             if (offset == null && answer.body().get("erased") instanceof JsonObject erased) {
                 shell.print("That was " + counts(erased));
             }
@@ -247,6 +265,9 @@ final class Erase implements Callable<Integer> {
             }
             if (until != null) {
                 json.write("until", until.toInstant().toString());
+            }
+            if (logId != null) {
+                json.write("logId", logId.toString());
             }
             json.write("reason", reason);
             if (mayBeTrimmed) {

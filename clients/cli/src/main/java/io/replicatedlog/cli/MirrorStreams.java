@@ -8,6 +8,8 @@ import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.Work;
 import io.replicatedlog.postgres.mirror.Mirror;
 import io.replicatedlog.postgres.mirror.Rebuild;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import picocli.CommandLine.Command;
@@ -42,6 +44,14 @@ final class MirrorStreams extends DatabaseCommand {
             description = "What a rebuild does with the rows that the log has trimmed. Default: it refuses.")
     Rebuild.Trimmed trimmed;
 
+    @Option(names = "--dry-run", description = "Only count the rows that a rebuild would change.")
+    boolean isDryRun;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask on a terminal before a rebuild deletes rows.")
+    boolean isConfirmed;
+
     MirrorStreams(Shell shell) {
         super(shell);
     }
@@ -60,13 +70,19 @@ final class MirrorStreams extends DatabaseCommand {
         if (trimmed != null && !rebuilds) {
             throw connection.misuse("--trimmed needs --rebuild");
         }
+        if (isDryRun && (!rebuilds || creates)) {
+            throw connection.misuse("--dry-run needs --rebuild, and cannot be combined with --create");
+        }
+        isOnce |= isDryRun;
         if (consumer != null && !consumer.matches("[A-Za-z0-9_.~:-]{1,191}")) {
             throw connection.misuse("--consumer must have 1 to 191 of the characters A-Z a-z 0-9 - _ . ~ :");
         }
         Mirror.Settings settings = new Mirror.Settings(
                 streams,
                 consumer == null ? table : consumer,
-                Optional.of(trimmed == null ? Rebuild.Trimmed.REFUSE : trimmed).filter(any -> rebuilds),
+                Optional.of(new Rebuild.Order(
+                                trimmed == null ? Rebuild.Trimmed.REFUSE : trimmed, isDryRun, this::confirms))
+                        .filter(any -> rebuilds),
                 !isOnce);
         return (log, database) -> new Mirror(log, database, schema, settings, shell::note);
     }
@@ -74,5 +90,13 @@ final class MirrorStreams extends DatabaseCommand {
     @Override
     String afterSignal() {
         return "the next run continues at the table's position";
+    }
+
+    private boolean confirms(String question) {
+        try {
+            return isConfirmed || shell.confirms(() -> question);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

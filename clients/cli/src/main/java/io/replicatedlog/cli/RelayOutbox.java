@@ -36,6 +36,14 @@ final class RelayOutbox extends DatabaseCommand {
             description = "Send the rows in doubt. The command names this offset when it stops.")
     Long resend;
 
+    @Option(names = "--pin", description = "Tie the tables to this database, so that a copy of them sends nothing.")
+    boolean pins;
+
+    @Option(
+            names = "--move-pin",
+            description = "Tie the tables to this database, which has replaced theirs. Implies --once.")
+    boolean movesPin;
+
     RelayOutbox(Shell shell) {
         super(shell);
     }
@@ -53,10 +61,13 @@ final class RelayOutbox extends DatabaseCommand {
         if (Ages.isInMinutes(keep)) {
             throw connection.misuse("m means minutes, and a restore would then lack the sent rows; give hours or days");
         }
+        isOnce |= movesPin; // so that the option stays out of a supervisor's command, which a copy would inherit
+        Relay.Pin pin = pins ? Relay.Pin.SET_IF_MISSING : Relay.Pin.LEAVE;
         Relay.Settings settings = new Relay.Settings(
                 name,
                 Age.of("--keep", keep, connection),
-                resend == null ? OptionalLong.empty() : OptionalLong.of(resend));
+                resend == null ? OptionalLong.empty() : OptionalLong.of(resend),
+                movesPin ? Relay.Pin.MOVE : pin);
         return (log, database) -> new Relay(log, database, schema, settings, shell::note);
     }
 

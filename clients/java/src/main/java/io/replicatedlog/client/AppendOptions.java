@@ -25,26 +25,28 @@ public final class AppendOptions {
     private final String key;
     private final OptionalLong since;
     private final OptionalLong expectedEnd;
-    private final String logId;
+
+    /** The log and the last entry that the conditions come from; its offset does not count. */
+    private final Bookmark origin;
 
     /**
      * Creates the default options: {@link WriteConcern#MAJORITY}, a key that the client generates, and no condition.
      */
     public AppendOptions() {
-        this(WriteConcern.MAJORITY, null, OptionalLong.empty(), OptionalLong.empty(), "");
+        this(WriteConcern.MAJORITY, null, OptionalLong.empty(), OptionalLong.empty(), Bookmark.START);
     }
 
-    private AppendOptions(WriteConcern w, String key, OptionalLong since, OptionalLong expectedEnd, String logId) {
+    private AppendOptions(WriteConcern w, String key, OptionalLong since, OptionalLong expectedEnd, Bookmark origin) {
         this.w = w;
         this.key = key;
         this.since = since;
         this.expectedEnd = expectedEnd;
-        this.logId = logId;
+        this.origin = origin;
     }
 
     /** Sets the number of nodes that must store the message before the log answers. */
     public AppendOptions w(WriteConcern nodes) {
-        return new AppendOptions(Objects.requireNonNull(nodes, "w"), key, since, expectedEnd, logId);
+        return new AppendOptions(Objects.requireNonNull(nodes, "w"), key, since, expectedEnd, origin);
     }
 
     /**
@@ -60,7 +62,7 @@ public final class AppendOptions {
             throw new IllegalArgumentException("Invalid key \"" + name
                     + "\": expected 1 to 200 printable ASCII characters without spaces and quotes");
         }
-        return new AppendOptions(w, name, since, expectedEnd, logId);
+        return new AppendOptions(w, name, since, expectedEnd, origin);
     }
 
     /**
@@ -73,7 +75,7 @@ public final class AppendOptions {
      *     the result of {@link LogClient#end} for {@link Level#COMMITTED}
      */
     public AppendOptions since(long end) {
-        return new AppendOptions(w, key, OptionalLong.of(requireOffset(end)), expectedEnd, logId);
+        return new AppendOptions(w, key, OptionalLong.of(requireOffset(end)), expectedEnd, origin);
     }
 
     /**
@@ -90,7 +92,7 @@ public final class AppendOptions {
      *     last append; for a stream, {@link Page#next} of a page of this stream
      */
     public AppendOptions expectedEnd(long end) {
-        return new AppendOptions(w, key, since, OptionalLong.of(requireOffset(end)), "");
+        return new AppendOptions(w, key, since, OptionalLong.of(requireOffset(end)), Bookmark.START);
     }
 
     /**
@@ -100,7 +102,7 @@ public final class AppendOptions {
      * @param end {@link FeedPage#next} of a read of the stream, or of the whole log for a message without a stream
      */
     public AppendOptions expectedEnd(Bookmark end) {
-        return new AppendOptions(w, key, since, OptionalLong.of(end.offset()), end.logId());
+        return new AppendOptions(w, key, since, OptionalLong.of(end.offset()), end);
     }
 
     /**
@@ -138,16 +140,21 @@ public final class AppendOptions {
 
     /** Returns the log in which the condition can hold; empty for any log. */
     String logId() {
-        return logId;
+        return origin.logId();
+    }
+
+    /** Returns the entry that the log must have for the condition to hold. */
+    Position lastEntry() {
+        return origin.lastEntry();
     }
 
     /** Returns these options for an append whose conditions come from this log. */
-    AppendOptions inLog(String id) {
-        return new AppendOptions(w, key, since, expectedEnd, id);
+    AppendOptions inLog(String id, Position last) {
+        return new AppendOptions(w, key, since, expectedEnd, new Bookmark(id, 0).withLastEntry(last));
     }
 
     AppendOptions withoutCondition() {
-        return new AppendOptions(w, key, since, OptionalLong.empty(), "");
+        return new AppendOptions(w, key, since, OptionalLong.empty(), Bookmark.START);
     }
 
     /** Returns whether messages with these options can share a key that the client generates. */

@@ -121,6 +121,10 @@ public final class AtomicAppend {
         return expected.values().stream().map(Bookmark::logId);
     }
 
+    Position lastEntry() {
+        return expected.values().stream().map(Bookmark::lastEntry).reduce(Position.START, Position::furthest);
+    }
+
     /**
      * Returns the members {@code entries} and {@code expect} of a request, in JSON.
      *

@@ -30,6 +30,7 @@ final class Decision {
 
     private final CompletableFuture<Optional<Appended>> result = new CompletableFuture<>();
     private String logId = "";
+    private Position last = Position.START;
 
     /** All streams are read up to this offset, so the function never sees half of an atomic append; -1 before a round's first page. */
     private long end = -1;
@@ -68,7 +69,7 @@ final class Decision {
 
     private void read(String stream) {
         new Feed(reader, Selection.of(stream))
-                .read(new Bookmark(logId, next.get(stream)), PAGE_ENTRIES, Level.LINEARIZABLE)
+                .read(new Bookmark(logId, next.get(stream)).withLastEntry(last), PAGE_ENTRIES, Level.LINEARIZABLE)
                 .thenAccept(page -> {
                     add(stream, page);
                     proceed();
@@ -83,6 +84,7 @@ final class Decision {
         }
         end = end < 0 ? page.committed() : end;
         logId = page.next().logId();
+        last = page.next().lastEntry();
         FeedPage known = page.before(end);
         entries.get(stream).addAll(known.entries());
         next.merge(stream, known.next().offset(), Math::max);
@@ -97,7 +99,7 @@ final class Decision {
             return;
         }
         for (String stream : entries.keySet()) {
-            append = append.expect(stream, new Bookmark(logId, end));
+            append = append.expect(stream, new Bookmark(logId, end).withLastEntry(last));
         }
         writer.append(append, new AppendOptions())
                 .thenAccept(appended -> result.complete(Optional.of(appended)))

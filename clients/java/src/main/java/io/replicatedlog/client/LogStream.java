@@ -83,7 +83,9 @@ public class LogStream {
         AtomicAppend append = new AtomicAppend().addAll(name, messages);
         if (options.expectedEnd().isPresent()) {
             append = append.expect(
-                    name, new Bookmark(options.logId(), options.expectedEnd().getAsLong()));
+                    name,
+                    new Bookmark(options.logId(), options.expectedEnd().getAsLong())
+                            .withLastEntry(options.lastEntry()));
         }
         return writer.append(append, options.withoutCondition());
     }

@@ -48,7 +48,11 @@ final class LogWriter {
                     "The conditions come from different logs " + logIds + "; read the streams again"));
         }
         return appender.appendAtomic(
-                members, append.messageCount(), logIds.isEmpty() ? options : options.inLog(logIds.get(0)));
+                members,
+                append.messageCount(),
+                logIds.isEmpty()
+                        ? options
+                        : options.inLog(logIds.get(0), append.lastEntry().furthest(options.lastEntry())));
     }
 
     CompletionStage<Void> ready() {

@@ -160,7 +160,8 @@ final class MessageBatch {
                 expectsEndOfLog() ? options.expectedEnd() : OptionalLong.empty(),
                 options.logId(),
                 "application/json",
-                object(members(waitMs).append('}')));
+                object(members(waitMs).append('}')),
+                lastEntry().asCondition());
     }
 
     /** Returns this sealed batch, whose messages have the same stream, as a line of a shared request. */
@@ -268,6 +269,10 @@ final class MessageBatch {
 
     void markMayBeStored() {
         mayBeStored = true;
+    }
+
+    Position lastEntry() {
+        return options.logId().isEmpty() ? Position.START : options.lastEntry();
     }
 
     OptionalLong since() {

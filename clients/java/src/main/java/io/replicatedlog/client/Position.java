@@ -55,6 +55,11 @@ public record Position(long offset, long epoch) {
         return TEXT.matcher(sent).matches() ? parse(sent) : START;
     }
 
+    /** The {@code Log-Last-Entry} of an append; empty for none. */
+    String asCondition() {
+        return offset < 0 ? "" : toString();
+    }
+
     Position furthest(Position other) {
         return other.offset > offset ? other : this;
     }

@@ -51,7 +51,10 @@ final class SharedRequest {
             body.writeBytes(line.toLine(waitMs));
         }
         OptionalLong none = OptionalLong.empty();
-        return new NodeRequest(PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray());
+        // If the log lacks this entry, it refuses the whole request. Each line then gets a request of its own.
+        Position last = lines.stream().map(MessageBatch::lastEntry).reduce(Position.START, Position::furthest);
+        return new NodeRequest(
+                PATH, "", none, false, none, "", NodeRequest.LINES, body.toByteArray(), last.asCondition());
     }
 
     /**

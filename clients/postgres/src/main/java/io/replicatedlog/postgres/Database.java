@@ -5,33 +5,56 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.logging.Level;
-import java.util.logging.Logger;
-import javax.net.ssl.SSLHandshakeException;
+import javax.sql.DataSource;
 
 /**
- * One connection, which is opened again after a failure. It keeps no state in its session, so a pooler may stand in between.
+ * Runs statements on a connection of its own, or on those of a service's pool. It keeps no state in a session, so a pooler may stand in between.
  *
- * <p>A statement outside of {@link #inTransaction} commits by itself. So a process that is paused holds no lock. Not thread-safe.
+ * <p>A statement outside of {@link #inTransaction} is sent together with its commit. So a process that is paused holds no lock.
+ * Not thread-safe.
  */
 public final class Database implements AutoCloseable {
 
-    /** The driver writes no lines of its own. The field keeps the logger, and so its level, alive. */
-    private static final Logger DRIVER = Logger.getLogger("org.postgresql");
+    /** At a database's higher default level, these statements and those of the services would abort each other. */
+    private static final String LEVEL = "ISOLATION LEVEL READ COMMITTED;";
 
-    /** The driver sends both statements as one transaction, with which these settings end. */
+    /** A pool's driver prepares statements. A plan for all parameters would outlive the size of the table for which it was made. */
+    private static final String OF_POOL = "SET LOCAL plan_cache_mode = force_custom_plan;";
+
     private static final String BY_INDEX = """
             SELECT set_config('enable_bitmapscan', 'off', true), set_config('enable_hashjoin', 'off', true),
                 set_config('enable_mergejoin', 'off', true), set_config('random_page_cost', '1', true), set_config('jit', 'off', true);
             """;
 
-    private final DatabaseAddress address;
+    private static final int NETWORK_TIMEOUT_MS = 60_000;
+
+    private final Source source;
+    private final String name;
+    private final boolean isPooled;
 
     /** {@code null} while there is none. */
     private Connection connection;
+
+    /** The settings with which the connection came. */
+    private boolean wasAutoCommit;
+
+    private int givenTimeoutMs;
+
+    private boolean isInTransaction;
+
+    /** Precedes each statement. */
+    private String guard = "";
+
+    private interface Source {
+        Connection open() throws SQLException;
+    }
+
+    /** The result of a statement: its rows, or the number of changed ones. */
+    private record Result<T>(List<T> rows, long changed) {}
 
     /** Reads the present row of a result. */
     public interface RowReader<T> {
@@ -44,16 +67,30 @@ public final class Database implements AutoCloseable {
         boolean run() throws SQLException;
     }
 
+    /** Keeps one connection, and opens it again after a failure. */
     public Database(DatabaseAddress address) {
-        this.address = address;
-        DRIVER.setLevel(Level.OFF);
+        this(address::connect, "database " + address, false);
+    }
+
+    /** Borrows a connection for each statement, and returns it as it came. */
+    public Database(DataSource pool) {
+        this(pool::getConnection, "the database", true);
+    }
+
+    private Database(Source source, String name, boolean isPooled) {
+        this.source = source;
+        this.name = name;
+        this.isPooled = isPooled;
+    }
+
+    /** @param isForbidden true to make each statement fail from which row-level security could hide rows */
+    public void forbidRowSecurity(boolean isForbidden) {
+        guard = isForbidden ? "SET LOCAL row_security = off;" : "";
     }
 
     /** @param parameters texts, numbers, booleans, or arrays of one of these */
     public <T> List<T> query(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepared(sql, parameters)) {
-            return all(statement.executeQuery(), reader);
-        }
+        return run("", sql, reader, parameters).rows();
     }
 
     /**
@@ -61,9 +98,50 @@ public final class Database implements AutoCloseable {
      * table. Or it would scan a bitmap, which visits the dead rows of an index again each time.
      */
     public <T> List<T> queryByIndex(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepared(BY_INDEX + sql, parameters)) {
-            statement.execute();
-            return statement.getMoreResults() ? all(statement.getResultSet(), reader) : List.of();
+        return run(BY_INDEX, sql, reader, parameters).rows();
+    }
+
+    /** As {@link #query}, for work that can be repeated later. It fails instead of waiting long for a lock. */
+    public <T> List<T> queryUnlessLocked(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
+        return run("SET LOCAL lock_timeout = '200ms';", sql, reader, parameters).rows();
+    }
+
+    /** @param settings statements that each end with a semicolon, and have no other one */
+    private <T> Result<T> run(String settings, String sql, RowReader<T> reader, Object... parameters)
+            throws SQLException {
+        String before = isInTransaction ? settings : "BEGIN " + LEVEL + guard + (isPooled ? OF_POOL : "") + settings;
+        boolean hasEnded = false;
+        try (PreparedStatement statement =
+                connection().prepareStatement(before + sql + (isInTransaction ? "" : ";COMMIT"))) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            boolean hasRows = statement.execute();
+            hasEnded = true;
+            for (int end = before.indexOf(';'); end >= 0; end = before.indexOf(';', end + 1)) {
+                hasRows = statement.getMoreResults();
+            }
+            return hasRows
+                    ? new Result<>(all(statement.getResultSet(), reader), 0)
+                    : new Result<>(List.of(), statement.getLargeUpdateCount());
+        } finally {
+            if (!isInTransaction) {
+                release(hasEnded);
+            }
+        }
+    }
+
+    /** @param hasEnded false if a transaction may be open */
+    private void release(boolean hasEnded) {
+        try {
+            if (!hasEnded && connection != null) {
+                script("ROLLBACK");
+            }
+        } catch (SQLException e) {
+            close();
+        }
+        if (isPooled) {
+            close();
         }
     }
 
@@ -82,17 +160,16 @@ public final class Database implements AutoCloseable {
 
     /** A restore creates the tables before it fills them, so this may pass. */
     public static SQLException withoutState() {
-        return new SQLException("the table whose name ends with _state is empty; restore it together with the others");
+        return new SQLException(
+                "the table whose name ends with _state is empty; restore it together with the others. For a new beginning, add --create");
     }
 
     /** @return the number of changed rows */
     public long update(String sql, Object... parameters) throws SQLException {
-        try (PreparedStatement statement = prepared(sql, parameters)) {
-            return statement.executeLargeUpdate();
-        }
+        return run("", sql, row -> true, parameters).changed();
     }
 
-    /** Runs several statements without parameters. */
+    /** Runs several statements without parameters, within {@link #inTransaction}. */
     public void script(String sql) throws SQLException {
         try (Statement statement = connection().createStatement()) {
             statement.setEscapeProcessing(false);
@@ -106,16 +183,20 @@ public final class Database implements AutoCloseable {
      * @return true if it is committed
      */
     public boolean inTransaction(Steps steps) throws SQLException {
+        boolean hasEnded = false;
         try {
             connection().setNetworkTimeout(Runnable::run, 0);
-            connection.setAutoCommit(false);
-            script("SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = 0");
-            boolean isDone = steps.run();
-            if (isDone) {
-                connection.commit();
+            isInTransaction = true;
+            script("BEGIN " + LEVEL + guard
+                    + "SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0");
+            if (steps.run()) {
+                script("COMMIT");
+                hasEnded = true;
             }
-            return isDone;
+            return hasEnded;
         } finally {
+            isInTransaction = false;
+            release(hasEnded);
             close();
         }
     }
@@ -126,21 +207,17 @@ public final class Database implements AutoCloseable {
     }
 
     /** Returns whether a failed statement has taken earlier ones with it. */
-    public boolean isInTransaction() throws SQLException {
-        return connection != null && !connection.isClosed() && !connection.getAutoCommit();
-    }
-
-    private PreparedStatement prepared(String sql, Object... parameters) throws SQLException {
-        PreparedStatement statement = connection().prepareStatement(sql);
-        for (int i = 0; i < parameters.length; i++) {
-            statement.setObject(i + 1, parameters[i]);
-        }
-        return statement;
+    public boolean isInTransaction() {
+        return isInTransaction;
     }
 
     private Connection connection() throws SQLException {
         if (connection == null) {
-            connection = address.connect();
+            connection = source.open();
+            wasAutoCommit = connection.getAutoCommit();
+            givenTimeoutMs = connection.getNetworkTimeout();
+            connection.setAutoCommit(true);
+            connection.setNetworkTimeout(Runnable::run, NETWORK_TIMEOUT_MS);
         }
         return connection;
     }
@@ -148,33 +225,36 @@ public final class Database implements AutoCloseable {
     /** Returns whether the connection or the server has failed, and not a statement. */
     public static boolean isOutage(SQLException failure) {
         String state = String.valueOf(failure.getSQLState());
-        // Class 08 also has a password that is missing, and a certificate that is not trusted.
-        return state.matches("(08|53|57P|58|40).*|25006|25P03")
-                && !"08004".equals(state)
-                && !(failure.getCause() instanceof SSLHandshakeException);
+        // A pool that has no connection in time may name no state.
+        boolean isOfConnection =
+                state.matches("(08|53|57P|58|40).*|25006|25P03") || failure instanceof SQLTransientConnectionException;
+        return isOfConnection && RefusedLogin.remedy(failure).isEmpty();
     }
 
     /** The cause of a failure, on one line. */
     public String explain(SQLException failure) {
-        return "database " + address + ": " + cause(failure);
+        return name + ": " + cause(failure)
+                + RefusedLogin.remedy(failure).map(remedy -> ". " + remedy).orElse("");
     }
 
     public static String cause(SQLException failure) {
         return String.valueOf(failure.getMessage())
+                        .replaceFirst("(?s)\n  .*", "") // the driver of a pool adds details, which quote rows
                         .replaceFirst("^(ERROR|FATAL): ", "")
                         .replaceFirst("\\. Check that the hostname .*", "")
                         .replaceAll("\\s+", " ")
                 + (failure.getCause() instanceof IOException io ? " (" + io + ")" : "");
     }
 
-    /** Rolls an open transaction back. The next statement connects again. */
+    /** Gives the connection up. The next statement connects again. */
     @Override
     public void close() {
         Connection open = connection;
         connection = null;
-        try {
+        try (open) {
             if (open != null) {
-                open.close();
+                open.setNetworkTimeout(Runnable::run, givenTimeoutMs);
+                open.setAutoCommit(wasAutoCommit);
             }
         } catch (SQLException e) {
             // The server ends the session when its socket closes.

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLDecoder;
 import java.net.URLEncoder;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -12,9 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeSet;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.postgresql.Driver;
+import org.postgresql.PGProperty;
 
 /**
  * A database, named by a URL and the variables {@code PG…}, as for {@code psql}. The driver reads the password file. No message
@@ -22,6 +26,10 @@ import org.postgresql.Driver;
  */
 public final class DatabaseAddress {
 
+    /** The driver writes no lines of its own. The field keeps the logger, and so its level, alive. */
+    private static final Logger DRIVER = Logger.getLogger("org.postgresql");
+
+    private static final String JDBC = "jdbc:";
     private static final Pattern URL =
             Pattern.compile("postgres(?:ql)?://(?:([^:@/]*)(?::([^@/]*))?@)?([^@/?]*)(?:/([^@?]*))?(?:\\?(.*))?");
     private static final Pattern HOST = Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[A-Za-z0-9_.-]*)(?::([0-9]{1,5}))?");
@@ -49,6 +57,12 @@ public final class DatabaseAddress {
             parameter("sslrootcert", "PGSSLROOTCERT", "sslrootcert"),
             parameter("sslcert", "PGSSLCERT", "sslcert"),
             parameter("sslkey", "PGSSLKEY", "sslkey"),
+            parameter("keepalives", "", ""),
+            // The time-out of each statement serves the purpose of these four.
+            parameter("keepalives_idle", "", ""),
+            parameter("keepalives_interval", "", ""),
+            parameter("keepalives_count", "", ""),
+            parameter("tcp_user_timeout", "", ""),
             parameter("target_session_attrs", "PGTARGETSESSIONATTRS", "")); // always a server that can write
 
     private final List<String> hosts;
@@ -73,32 +87,33 @@ public final class DatabaseAddress {
         hosts = hosts(given.getOrDefault(HOSTS, ""), given.getOrDefault(PORT, "5432"));
         name = given.getOrDefault(NAME, given.get(USER));
         properties.putAll(Map.of(
-                "ApplicationName", "replicated-log",
-                "prepareThreshold", "0", // PgBouncer may pass each statement to another session
-                "socketTimeout", "60",
-                "tcpKeepAlive", "true",
-                "logServerErrorDetail", "false", // the detail quotes rows
-                "targetServerType", hosts.size() > 1 ? "primary" : "any"));
+                "ApplicationName",
+                "replicated-log",
+                "prepareThreshold",
+                "0", // PgBouncer may pass each statement to another session
+                "socketTimeout",
+                "60",
+                "tcpKeepAlive",
+                Boolean.toString(!"0".equals(given.get("keepalives"))),
+                "hostRecheckSeconds",
+                "0",
+                "logServerErrorDetail",
+                "false", // the detail quotes rows
+                "targetServerType",
+                hosts.size() > 1 ? "primary" : "any"));
         given.forEach((key, value) -> {
-            if (!PARAMETERS.get(key).property().isEmpty()) {
-                properties.put(PARAMETERS.get(key).property(), value);
+            String property = PARAMETERS.containsKey(key) ? PARAMETERS.get(key).property() : key;
+            if (!property.isEmpty()) {
+                properties.put(property, value);
             }
         });
-        chooseAuthorities();
-    }
-
-    /** As in {@code psql}, a given authority is never ignored, and {@code system} stands for the usual ones. */
-    private void chooseAuthorities() {
-        if (properties.remove("sslrootcert", "system")) {
-            properties.putIfAbsent("sslmode", "verify-full");
-            properties.put("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
-        } else if (properties.containsKey("sslrootcert")) {
-            properties.replace("sslmode", "require", "verify-ca");
-        }
+        TlsSettings.complete(
+                properties, Path.of(environment.getOrDefault("HOME", System.getProperty("user.home")), ".postgresql"));
     }
 
     private static void read(String url, Map<String, String> given) {
-        Matcher parts = URL.matcher(url);
+        boolean isJdbc = url.startsWith(JDBC);
+        Matcher parts = URL.matcher(isJdbc ? url.substring(JDBC.length()) : url);
         if (!parts.matches()) {
             throw invalid();
         }
@@ -109,12 +124,14 @@ public final class DatabaseAddress {
         for (String pair :
                 parts.group(5) == null ? new String[0] : parts.group(5).split("&")) {
             String[] keyAndValue = pair.split("=", 2);
-            if (keyAndValue.length < 2 || !PARAMETERS.containsKey(keyAndValue[0])) {
+            if (keyAndValue.length < 2
+                    || !PARAMETERS.containsKey(keyAndValue[0])
+                            && !(isJdbc && PGProperty.forName(keyAndValue[0]) != null)) {
                 throw new IllegalArgumentException(
                         "The URL of the database has an unknown parameter; the known ones are "
                                 + String.join(", ", new TreeSet<>(PARAMETERS.keySet())));
             }
-            put(given, keyAndValue[0], decoded(keyAndValue[1]));
+            put(given, keyAndValue[0], decoded(isJdbc ? keyAndValue[1].replace('+', ' ') : keyAndValue[1]));
         }
     }
 
@@ -161,11 +178,19 @@ public final class DatabaseAddress {
         return (Properties) properties.clone();
     }
 
+    /** Tries one host after the other. The driver would look for the whole list in the password file, and report only the last failure. */
     Connection connect() throws SQLException {
-        return new Driver()
-                .connect(
-                        "jdbc:postgresql://" + String.join(",", hosts) + '/' + URLEncoder.encode(name, UTF_8),
-                        properties());
+        DRIVER.setLevel(Level.OFF);
+        SQLException reported = null;
+        for (String host : hosts) {
+            try {
+                return new Driver()
+                        .connect("jdbc:postgresql://" + host + '/' + URLEncoder.encode(name, UTF_8), properties());
+            } catch (SQLException e) {
+                reported = reported == null || Database.isOutage(reported) ? e : reported;
+            }
+        }
+        throw reported;
     }
 
     @Override

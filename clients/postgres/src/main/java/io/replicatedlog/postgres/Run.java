@@ -3,7 +3,9 @@ package io.replicatedlog.postgres;
 import io.replicatedlog.client.LogException;
 import io.replicatedlog.client.RefusedException;
 import java.sql.SQLException;
+import java.util.LinkedHashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -19,11 +21,17 @@ public final class Run {
     /** Some steps succeed during an outage, too. It is over when all work is done, or after this time without a failure. */
     private static final long SETTLED_NANOS = TimeUnit.SECONDS.toNanos(15);
 
+    private static final long INSPECTION_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Database database;
     private final boolean isOnce;
     private final Consumer<String> notes;
 
     private boolean isStarted;
+    private long inspectionNanos = System.nanoTime();
+
+    /** The warnings of the last inspection, which are not repeated. */
+    private Set<String> warnings = Set.of();
 
     /** Empty while the steps succeed. */
     private String named = "";
@@ -48,6 +56,8 @@ public final class Run {
             try {
                 if (!isStarted) {
                     start(work, toCreate);
+                } else if (System.nanoTime() - inspectionNanos >= 0) {
+                    inspect(work, toCreate.isPresent());
                 }
                 if (!work.step()) {
                     noteSuccess();
@@ -71,15 +81,30 @@ public final class Run {
         if (toCreate.isPresent() && toCreate.get().create(database)) {
             notes.accept("Created the table " + toCreate.get().table());
         }
+        work.requireTables();
+        inspect(work, toCreate.isPresent());
         work.start();
         isStarted = true;
     }
 
+    private void inspect(Work work, boolean mayBegin) throws SQLException {
+        Set<String> found = new LinkedHashSet<>();
+        work.inspect(mayBegin, found::add);
+        found.stream().filter(warning -> !warnings.contains(warning)).forEach(notes);
+        warnings = found;
+        inspectionNanos = System.nanoTime() + INSPECTION_NANOS;
+    }
+
     private void await(Work work, Exception failure, String cause, boolean isOutage) throws InterruptedException {
-        if (isOnce || !isStarted && !isOutage) {
+        if (isOnce
+                || !isStarted && !isOutage
+                || failure instanceof SQLException sql
+                        && RefusedLogin.remedy(sql).isPresent()) {
             throw new OperatorNeededException("Cannot use " + cause, failure);
         }
         database.close();
+        inspectionNanos = System.nanoTime(); // the next connection may lead to another database
+
         if (!cause.equals(named) || System.nanoTime() - namedNanos > REMINDER_NANOS) {
             named = cause;
             namedNanos = System.nanoTime();

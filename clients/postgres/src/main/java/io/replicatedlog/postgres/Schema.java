@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  */
 public final class Schema {
 
-    private static final int FORMAT = 1;
+    /** The format of pinned tables. It differs from format 1 only in that release 0.6.0, which would ignore the pin, refuses it. */
+    public static final int PINNED_FORMAT = 2;
 
     /** PostgreSQL cuts a name after 63 bytes, and the longest suffix needs room. */
     private static final Pattern NAME = Pattern.compile("(?:([a-z_][a-z0-9_]{0,62})\\.)?([a-z_][a-z0-9_]{0,49})");
@@ -57,7 +58,16 @@ public final class Schema {
 
     /** The statements that create everything. */
     public String script() {
-        try (InputStream in = Schema.class.getResourceAsStream(kind + ".sql")) {
+        return resource(kind + ".sql").replace("${migration}", migration());
+    }
+
+    /** The statement that gives the tables of an earlier release what they lack. */
+    public String migration() {
+        return resource(kind + "-migration.sql");
+    }
+
+    private String resource(String file) {
+        try (InputStream in = Schema.class.getResourceAsStream(file)) {
             return sql(new String(in.readAllBytes(), UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -85,6 +95,35 @@ public final class Schema {
     }
 
     /**
+     * Gives tables without any state their first one, as after a schema-only dump.
+     *
+     * @param used selects the rows that prove an earlier state
+     * @return true if there was no state
+     */
+    public boolean begin(Database database, String used) throws SQLException {
+        if (!exists(database, "${table_state}")
+                || !database.query(sql("SELECT FROM ${table_state}"), row -> true)
+                        .isEmpty()) {
+            return false;
+        }
+        if (!database.query(sql("SELECT FROM ${table} WHERE " + used + " LIMIT 1"), row -> true)
+                .isEmpty()) {
+            throw new OperatorNeededException("The table " + table + "_state is empty, but " + table
+                    + " has rows of an earlier run. Restore both together, or empty both");
+        }
+        return database.update(sql("INSERT INTO ${table_state} DEFAULT VALUES ON CONFLICT DO NOTHING")) > 0;
+    }
+
+    /** An expression for the place of these tables: the server's id, the database and the table. A physical copy has the same one. */
+    public String place(Database database) throws SQLException {
+        boolean showsId = database.one(
+                "SELECT has_function_privilege('pg_control_system()', 'EXECUTE')", row -> row.getBoolean(1));
+        return sql(
+                        "current_database() || '.' || (SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = '${table}'::regclass)")
+                + (showsId ? " || ' on server ' || (pg_control_system()).system_identifier" : "");
+    }
+
+    /**
      * @param probe a query that uses each column and function that the command needs
      * @throws OperatorNeededException if the tables are missing, or are not those of the script
      */
@@ -95,8 +134,8 @@ public final class Schema {
         }
         try {
             database.query(sql(probe), row -> true);
-            int format = database.one(sql("SELECT format FROM ${table_state}"), row -> row.getInt(1));
-            if (format != FORMAT) {
+            int format = database.one(sql("SELECT max(format) FROM ${table_state}"), row -> row.getInt(1));
+            if (format > PINNED_FORMAT) {
                 throw new OperatorNeededException(
                         "The table " + table + " has the format " + format + "; use the release that has created it");
             }

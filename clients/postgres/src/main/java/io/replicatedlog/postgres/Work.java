@@ -4,11 +4,24 @@ import io.replicatedlog.client.LogException;
 import java.sql.SQLException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Work between a database and the log, in steps. A step may fail or be killed at any moment; a {@link Run} then repeats it. */
 public interface Work {
 
-    /** Checks the tables and the rights. A failure that is no outage ends the command. */
+    /** Runs first, and only then: later, tables may be missing for the time of a restore. */
+    void requireTables() throws SQLException;
+
+    /**
+     * Checks the features of the database. Runs before the start, after each failure, and now and then.
+     *
+     * @param mayBegin whether tables without a state get their first one
+     * @param warnings receives what works, but needs an operator's attention
+     * @throws OperatorNeededException if steps would go wrong
+     */
+    void inspect(boolean mayBegin, Consumer<String> warnings) throws SQLException;
+
+    /** Checks the rights. Until it has succeeded, a failure that is no outage ends the command. */
     void start() throws SQLException;
 
     /** @return false if nothing was left to do */

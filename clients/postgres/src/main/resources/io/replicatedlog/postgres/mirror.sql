@@ -42,25 +42,4 @@ EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
     RETURN parsed;
 END $$;
 
--- Waits until the table has passed an offset, or has an event with an id. Returns false after the time-out.
-CREATE FUNCTION ${table_wait}(
-    log_offset bigint DEFAULT NULL, id text DEFAULT NULL, timeout interval DEFAULT '5 seconds', log_id text DEFAULT NULL)
-    RETURNS boolean LANGUAGE plpgsql AS $$
-DECLARE
-    deadline timestamptz := clock_timestamp() + timeout;
-BEGIN
-    IF ($1 IS NULL) = ($2 IS NULL) OR deadline IS NULL THEN
-        RAISE 'Give either log_offset or id, and no timeout of NULL';
-    ELSIF current_setting('transaction_isolation') <> 'read committed' THEN
-        RAISE 'This transaction cannot see new rows. Wait before it begins, or use READ COMMITTED';
-    END IF;
-    LOOP
-        IF EXISTS (SELECT FROM ${table_state} s WHERE s.next_offset > $1 AND s.log_id = coalesce($4, s.log_id))
-                OR $2 IS NOT NULL AND EXISTS (SELECT FROM ${table} t WHERE t.data ->> 'id' = $2) THEN
-            RETURN true;
-        ELSIF clock_timestamp() >= deadline THEN
-            RETURN false;
-        END IF;
-        PERFORM pg_sleep(0.005);
-    END LOOP;
-END $$;
+${migration}

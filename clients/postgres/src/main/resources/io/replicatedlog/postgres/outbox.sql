@@ -54,12 +54,7 @@ CREATE TABLE ${table_lost} (
     PRIMARY KEY (id, tag)
 );
 
--- Numbers the rows at the commit. A transaction that has waited for another one therefore comes after it.
-CREATE FUNCTION ${table_number}() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER SET enable_seqscan = off AS $$
-BEGIN
-    UPDATE ${table} SET place = DEFAULT WHERE id = NEW.id;
-    RETURN NULL;
-END $$;
+${migration}
 REVOKE ALL ON FUNCTION ${table_number} FROM PUBLIC;
 CREATE CONSTRAINT TRIGGER number_at_commit AFTER INSERT ON ${table} DEFERRABLE INITIALLY DEFERRED
     FOR EACH ROW WHEN (NEW.written_in = pg_current_xact_id()) EXECUTE FUNCTION ${table_number}();
@@ -70,12 +65,11 @@ CREATE FUNCTION ${table_erase}(stream text, reason text DEFAULT '') RETURNS void
 $$;
 REVOKE ALL ON FUNCTION ${table_erase} FROM PUBLIC;
 
--- These functions run with their owner's rights, so no caller may choose their tables.
+-- This function runs with its owner's rights, so no caller may choose its table.
 DO $$
 DECLARE
     home text := (SELECT relnamespace::regnamespace FROM pg_class WHERE oid = '${table}'::regclass);
 BEGIN
-    EXECUTE format('ALTER FUNCTION ${table_number} SET search_path = %s, pg_temp', home);
     EXECUTE format('ALTER FUNCTION ${table_erase} SET search_path = %s, pg_temp', home);
 END $$;
 

@@ -38,11 +38,18 @@ class DatabaseAddressTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "postgresql://me:a@secret@db/shop", "postgresql://me:a/secret@db/shop", "postgresql://me:1/secret@db",
-                        "postgresql://me:%secret@db",
-                "postgresql://me:secret", "postgresql://db?password=a&secret", "jdbc:postgresql://db?password=secret",
-                        "password=secret",
-                "postgresql://db:65536/secret", "postgresql:///secret?host=/run/postgresql"
+                "postgresql://me:a@secret@db/shop",
+                "postgresql://me:a/secret@db/shop",
+                "postgresql://me:1/secret@db",
+                "postgresql://me:%secret@db",
+                "postgresql://me:secret",
+                "postgresql://db?password=a&secret",
+                "jdbc:postgresql://db?secret=1",
+                "postgresql://db?sslmode=secret",
+                "postgresql://db/secret?sslmode=prefer&sslrootcert=system",
+                "password=secret",
+                "postgresql://db:65536/secret",
+                "postgresql:///secret?host=/run/postgresql"
             })
     void shouldRefuseAnAddressWithoutRepeatingIt(String url) {
         assertThatIllegalArgumentException()

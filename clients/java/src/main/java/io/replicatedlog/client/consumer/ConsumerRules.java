@@ -583,7 +583,9 @@ final class ConsumerRules {
     private void readAgain(Failure failure, long waitMs) {
         if (failure.kind() == Failure.Kind.FORBIDDEN) {
             abort(
-                    "its token lacks a role; it needs to read its streams, and log-consumer:NAME or log-writer",
+                    String.valueOf(failure.cause().getMessage()).contains("belongs to a mirror")
+                            ? "its name is taken"
+                            : "its token lacks a role; it needs to read its streams, and log-consumer:NAME or log-writer",
                     failure.cause());
         } else if (failure.kind() == Failure.Kind.REPLACED) {
             startOver();

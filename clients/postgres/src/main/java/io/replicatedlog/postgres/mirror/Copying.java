@@ -11,6 +11,7 @@ import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
+import io.replicatedlog.postgres.Portions;
 import io.replicatedlog.postgres.mirror.MirrorTable.State;
 import java.sql.SQLException;
 import java.util.List;
@@ -32,6 +33,7 @@ final class Copying {
     private final Database database;
     private final MirrorTable table;
     private final Mirror.Settings settings;
+    private final Portions erased = new Portions();
 
     /** Halved by a failed statement, to find its entry. */
     private int statementEntries = Integer.MAX_VALUE;
@@ -70,8 +72,9 @@ final class Copying {
      *
      * @param waits whether to wait a moment for an entry
      */
-    Progress step(State from, boolean waits) throws SQLException {
-        FeedPage page = read(from.next(), waits);
+    Progress step(State stored, boolean waits) throws SQLException {
+        FeedPage page = read(stored.next(), waits);
+        State from = stored.having(page);
         List<Entry> entries = page.entries().stream().filter(this::isWanted).toList();
         long end = page.next().offset();
         if (entries.isEmpty()) {
@@ -99,6 +102,9 @@ final class Copying {
                         : feed.read(from, PAGE_ENTRIES, Level.LINEARIZABLE)));
         if (from.offset() == 0 && page.start() > 0) { // from 0, the log reports no trim of a stream without entries
             throw Mirror.trimmed(from, page.start(), null);
+        }
+        if (page.committed() < from.offset()) {
+            throw Mirror.replaced(from, null);
         }
         if (page.hasMore()) {
             ahead = Optional.of(new Ahead(page.next(), feed.read(page.next(), PAGE_ENTRIES, Level.LINEARIZABLE)));
@@ -139,7 +145,7 @@ final class Copying {
         Entry first = entries.get(0);
         try {
             boolean isStored =
-                    first.erasure() ? table.erase(state, until, erasure(first)) : table.insert(state, until, entries);
+                    first.erasure() ? erase(state, until, erasure(first)) : table.insert(state, until, entries);
             statementEntries = (int) Math.min(Integer.MAX_VALUE, 2L * statementEntries);
             return isStored;
         } catch (SQLException e) {
@@ -153,6 +159,19 @@ final class Copying {
             }
             return false;
         }
+    }
+
+    /** @return false if the state was elsewhere */
+    private boolean erase(State state, long until, Erasure erasure) throws SQLException {
+        long[] deleted = {0};
+        boolean hasMore;
+        do {
+            hasMore = erased.delete(database, most -> {
+                deleted[0] = table.erase(state, until, erasure, most);
+                return deleted[0];
+            });
+        } while (hasMore);
+        return deleted[0] >= 0;
     }
 
     private static Erasure erasure(Entry entry) {

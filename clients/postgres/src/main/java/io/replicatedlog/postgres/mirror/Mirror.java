@@ -11,6 +11,7 @@ import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
+import io.replicatedlog.postgres.RowSecurity;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.Work;
 import io.replicatedlog.postgres.mirror.MirrorTable.State;
@@ -42,7 +43,7 @@ public final class Mirror implements Work {
      * @param rebuild empty for none
      * @param waits false to end at the end of the log
      */
-    public record Settings(String streams, String consumer, Optional<Rebuild.Trimmed> rebuild, boolean waits) {}
+    public record Settings(String streams, String consumer, Optional<Rebuild.Order> rebuild, boolean waits) {}
 
     public Mirror(LogClient log, Database database, Schema schema, Settings settings, Consumer<String> notes) {
         this.feed = log.feed(settings.streams()).withErasures();
@@ -56,16 +57,38 @@ public final class Mirror implements Work {
     }
 
     @Override
-    public void start() throws SQLException {
+    public void requireTables() throws SQLException {
         table.require();
+    }
+
+    @Override
+    public void inspect(boolean mayBegin, Consumer<String> warnings) throws SQLException {
+        RowSecurity.check(database, schema);
+        if (mayBegin && schema.begin(database, "true")) {
+            notes.accept("The table " + schema.table() + " had no state, and begins as a new mirror");
+        }
+        if (!table.isMigrated()) {
+            warnings.accept(
+                    "The table " + schema.table()
+                            + " is of release 0.6.0. Its wait function needs the table in the search_path, and ignores log_id beside id. A stopped mirror can miss a revert of the log. Run the SQL of --print-migration");
+        }
+        report.setPlace(database.one("SELECT " + schema.place(database), row -> row.getString(1)));
+    }
+
+    @Override
+    public void start() throws SQLException {
         answer(feed.readEnd(Level.LINEARIZABLE));
         if (settings.rebuild().isPresent()) {
-            new Rebuild(feed, database, schema, settings).run(settings.rebuild().orElseThrow(), notes);
+            new Rebuild(feed, database, schema, table, settings)
+                    .run(settings.rebuild().orElseThrow(), notes);
         }
     }
 
     @Override
     public boolean step() throws SQLException {
+        if (settings.rebuild().filter(Rebuild.Order::isDryRun).isPresent()) {
+            return false;
+        }
         State state = table.state();
         if (state.streams().isEmpty()) {
             bind(state);
@@ -100,11 +123,7 @@ public final class Mirror implements Work {
                 return new Copying.Progress(state, false, true);
             }
             if (e instanceof LogReplacedException) {
-                throw new OperatorNeededException(
-                        "The log was restored or replaced: " + schema.table() + " is a mirror of log "
-                                + state.next().logId()
-                                + ", and may have rows that this log lacks. Check the URL, and add --rebuild",
-                        e);
+                throw replaced(state.next(), e);
             }
             throw trimmed(state.next(), e.start().orElseThrow(() -> e), e);
         }
@@ -115,6 +134,15 @@ public final class Mirror implements Work {
         return new OperatorNeededException(
                 "The table is at offset " + position.offset() + ", and the log is trimmed up to " + start
                         + ". The table may lack entries and erasures from between. To go on without them, add --rebuild --trimmed keep",
+                cause);
+    }
+
+    /** @param cause {@code null} for none */
+    static OperatorNeededException replaced(Bookmark position, Throwable cause) {
+        return new OperatorNeededException(
+                "The log was restored, reverted or replaced. The table is at offset " + position.offset() + " of log "
+                        + position.logId()
+                        + ", and may have rows that this log lacks. Check the URL. Let each outbox send its rows again, and then add --rebuild",
                 cause);
     }
 

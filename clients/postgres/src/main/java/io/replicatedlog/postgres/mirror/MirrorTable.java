@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent.Entry;
+import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.LastEntryColumn;
+import io.replicatedlog.postgres.RowSecurity;
 import io.replicatedlog.postgres.Schema;
 import java.sql.SQLException;
 import java.util.HexFormat;
@@ -19,21 +22,26 @@ final class MirrorTable {
 
     static final String COLUMNS = "log_offset, stream, at, writer, data, message, bytes";
 
-    private static final String MOVE =
-            "UPDATE ${table_state} SET next_offset = ? WHERE streams = ? AND log_id = ? AND next_offset = ? RETURNING true";
+    private static final String IS_UNMOVED = " WHERE streams = ? AND log_id = ? AND next_offset = ?";
 
     /** Above each character of a stream's name. */
-    private static final String HIGHEST = "\u007f";
+    static final String HIGHEST = "\u007f";
 
     private final Database database;
     private final Schema schema;
     private final String parser;
+    private final LastEntryColumn lastEntry = new LastEntryColumn();
 
     /** @param streams empty before the first run */
     record State(String streams, Bookmark next) {
 
         State at(long offset) {
-            return new State(streams, new Bookmark(next.logId(), offset));
+            return new State(streams, new Bookmark(next.logId(), offset).withLastEntry(next.lastEntry()));
+        }
+
+        /** The same position, with the last entry of a page. */
+        State having(FeedPage page) {
+            return new State(streams, next.withLastEntry(page.next().lastEntry()));
         }
     }
 
@@ -58,28 +66,40 @@ final class MirrorTable {
 
     State state() throws SQLException {
         return database.one(
-                schema.sql("SELECT streams, log_id, next_offset FROM ${table_state}"),
-                row -> new State(row.getString(1), new Bookmark(row.getString(2), row.getLong(3))));
+                schema.sql(
+                        "SELECT streams, log_id, next_offset, " + LastEntryColumn.SELECTED + " FROM ${table_state} s"),
+                row -> new State(
+                        row.getString(1),
+                        lastEntry.read(new Bookmark(row.getString(2), row.getLong(3)), row.getString(4))));
+    }
+
+    boolean isMigrated() throws SQLException {
+        state();
+        return lastEntry.exists();
     }
 
     /** @return false if the state was not {@code old} */
     boolean replace(State old, State state) throws SQLException {
-        return database.update(
-                        schema.sql("UPDATE ${table_state} SET streams = ?, log_id = ?, next_offset = ?"
-                                + " WHERE streams = ? AND log_id = ? AND next_offset = ?"),
-                        state.streams(),
-                        state.next().logId(),
-                        state.next().offset(),
-                        old.streams(),
-                        old.next().logId(),
-                        old.next().offset())
-                > 0;
+        long changed = database.update(
+                schema.sql("UPDATE ${table_state} SET streams = ?, log_id = ?, next_offset = ?, "
+                        + lastEntry.assignment() + IS_UNMOVED),
+                state.streams(),
+                state.next().logId(),
+                state.next().offset(),
+                LastEntryColumn.value(state.next()),
+                old.streams(),
+                old.next().logId(),
+                old.next().offset());
+        lastEntry.stored(state.next());
+        return changed > 0;
     }
 
     /** @return false if the state was not {@code from} */
     boolean insert(State from, long until, List<Entry> entries) throws SQLException {
+        lastEntry.stored(from.next());
         return database.one(
-                schema.sql("WITH moved AS (" + MOVE + "), stored AS (INSERT INTO ${table} (" + COLUMNS + ")"
+                schema.sql("WITH moved AS (UPDATE ${table_state} SET next_offset = ?, " + lastEntry.assignment()
+                        + IS_UNMOVED + " RETURNING true), stored AS (INSERT INTO ${table} (" + COLUMNS + ")"
                         + """
                          SELECT log_offset, stream, timestamptz 'epoch' + ms * interval '1 ms', nullif(writer, ''),
                             CASE WHEN hex = '' THEN data END, CASE WHEN hex <> '' OR data IS NULL THEN message END,
@@ -90,6 +110,7 @@ final class MirrorTable {
                         SELECT count(*) FROM moved""".formatted(parser)),
                 row -> row.getInt(1) > 0,
                 until,
+                LastEntryColumn.value(from.next()),
                 from.streams(),
                 from.next().logId(),
                 from.next().offset(),
@@ -110,23 +131,35 @@ final class MirrorTable {
         return text.indexOf('\0') < 0 ? "" : HexFormat.of().formatHex(text.getBytes(UTF_8));
     }
 
-    /** @return false if the state was not {@code from} */
-    boolean erase(State from, long until, Erasure erasure) throws SQLException {
+    /**
+     * Deletes some of the rows that an erasure selects. The last portion moves the state.
+     *
+     * @return the number of rows; -1 if the state was not {@code from}
+     */
+    long erase(State from, long until, Erasure erasure, int most) throws SQLException {
+        RowSecurity.check(database, schema); // unlike an insert, a delete would succeed
+        lastEntry.stored(from.next());
         String lowest = erasure.prefix().orElse(erasure.streams());
         return database.one(
-                schema.sql("WITH moved AS (" + MOVE + """
-                        ), gone AS (
-                            DELETE FROM ${table}
-                            WHERE stream BETWEEN ? AND ? AND log_offset >= ? AND log_offset < ? AND EXISTS (SELECT FROM moved))
-                        SELECT count(*) FROM moved"""),
-                row -> row.getInt(1) > 0,
-                until,
-                from.streams(),
-                from.next().logId(),
-                from.next().offset(),
+                schema.sql("""
+                        WITH chosen AS (SELECT ARRAY(
+                            SELECT log_offset FROM ${table} WHERE stream BETWEEN ? AND ? AND log_offset >= ? AND log_offset < ? LIMIT ?) AS offsets),
+                        moved AS (
+                            UPDATE ${table_state} SET next_offset = CASE WHEN cardinality(offsets) < ? THEN ? ELSE next_offset END, %s
+                            FROM chosen %s RETURNING offsets),
+                        gone AS (DELETE FROM ${table} WHERE log_offset = ANY ((SELECT offsets FROM moved)::bigint[]))
+                        SELECT coalesce((SELECT cardinality(offsets) FROM moved), -1)""".formatted(lastEntry.assignment(), IS_UNMOVED)),
+                row -> row.getLong(1),
                 lowest,
                 erasure.prefix().isPresent() || erasure.isOfOneEntry() ? lowest + HIGHEST : lowest,
                 erasure.isOfOneEntry() ? erasure.before() - 1 : 0,
-                erasure.before());
+                erasure.before(),
+                most,
+                most,
+                until,
+                LastEntryColumn.value(from.next()),
+                from.streams(),
+                from.next().logId(),
+                from.next().offset());
     }
 }

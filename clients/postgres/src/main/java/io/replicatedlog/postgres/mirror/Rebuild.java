@@ -6,12 +6,14 @@ import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
+import io.replicatedlog.log.StreamName;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.mirror.MirrorTable.State;
 import java.sql.SQLException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Reads the log again into a temporary table, and then gives the mirror only the differences. All that is one transaction. So readers
@@ -26,6 +28,14 @@ public final class Rebuild {
         DROP
     }
 
+    /**
+     * An operator's request for a rebuild.
+     *
+     * @param isDryRun true to count the differences, and change nothing
+     * @param confirms receives a question before rows are deleted
+     */
+    public record Order(Trimmed trimmed, boolean isDryRun, Predicate<String> confirms) {}
+
     private static final Schema COPY = new Schema("mirror", "pg_temp.rebuilt");
 
     private final Feed feed;
@@ -35,10 +45,12 @@ public final class Rebuild {
     private final Copying copying;
     private final MirrorTable copy;
 
-    private long deleted;
-    private long inserted;
+    private final MirrorTable table;
 
-    Rebuild(Feed feed, Database database, Schema schema, Mirror.Settings settings) {
+    private Differences differences;
+
+    Rebuild(Feed feed, Database database, Schema schema, MirrorTable table, Mirror.Settings settings) {
+        this.table = table;
         this.feed = feed;
         this.database = database;
         this.schema = schema;
@@ -47,19 +59,49 @@ public final class Rebuild {
         this.copying = new Copying(feed, database, copy, settings);
     }
 
-    void run(Trimmed trimmed, Consumer<String> notes) throws SQLException {
-        database.inTransaction(() -> {
-            begin(trimmed);
+    void run(Order order, Consumer<String> notes) throws SQLException {
+        boolean isDone = database.inTransaction(() -> {
+            begin(order.trimmed());
             catchUp();
+            if (!mayTakeOver(order, notes)) {
+                return false;
+            }
             // A running instance may have applied a later erasure. With the lock it stands still, and the copy passes
             // it.
             database.limitPauses();
             database.query(schema.sql("SELECT FROM ${table_state} FOR UPDATE"), row -> true);
             catchUp();
-            takeOver();
-            return true;
+            differences = Differences.find(database, schema);
+            Differences.apply(database, schema);
+            return table.replace(table.state(), copy.state());
         });
-        notes.accept("Rebuilt " + schema.table() + ": deleted " + deleted + " rows, and inserted " + inserted);
+        if (isDone) {
+            notes.accept("Rebuilt " + schema.table() + ": deleted " + differences.deleted() + " rows, and inserted "
+                    + differences.inserted()
+                    + (differences.moved() == 0
+                            ? ""
+                            : "; updated " + differences.moved() + " rows whose events were sent again"));
+        }
+    }
+
+    /** Shows the effect, while no lock is held. */
+    private boolean mayTakeOver(Order order, Consumer<String> notes) throws SQLException {
+        Differences planned = Differences.find(database, schema);
+        String before = table.state().streams();
+        String effect = "The rebuild of " + schema.table()
+                + (before.isEmpty() || before.equals(settings.streams())
+                        ? ""
+                        : " changes its streams from " + before + " to " + settings.streams() + ", and")
+                + " would delete " + planned.deleted() + " of " + planned.rows() + " rows, update " + planned.moved()
+                + ", and insert " + planned.inserted();
+        if (order.isDryRun()) {
+            notes.accept(effect + "; nothing was changed");
+            return false;
+        }
+        if (planned.deleted() > 0 && !order.confirms().test(effect + ". Continue?")) {
+            throw new OperatorNeededException("Not confirmed; nothing was changed");
+        }
+        return true;
     }
 
     private void begin(Trimmed trimmed) throws SQLException {
@@ -77,17 +119,24 @@ public final class Rebuild {
                  FROM ${table} WITH NO DATA;
                 CREATE INDEX ON pg_temp.rebuilt (stream, log_offset);
                 CREATE INDEX ON pg_temp.rebuilt (log_offset);
-                CREATE TEMPORARY TABLE rebuilt_state (streams text, log_id text, next_offset bigint) ON COMMIT DROP"""));
+                CREATE TEMPORARY TABLE rebuilt_state (streams text, log_id text, next_offset bigint, last_entry text) ON COMMIT DROP"""));
         database.update(
-                "INSERT INTO pg_temp.rebuilt_state VALUES (?, ?, ?)",
+                "INSERT INTO pg_temp.rebuilt_state VALUES (?, ?, ?, '')",
                 settings.streams(),
                 end.next().logId(),
                 start);
         if (trimmed == Trimmed.KEEP) {
+            // A row of another stream would stay for ever, because its erasures no longer arrive.
+            String lowest = settings.streams().replace("*", "");
             database.update(
-                    schema.sql("INSERT INTO pg_temp.rebuilt SELECT " + MirrorTable.COLUMNS
-                            + " FROM ${table} WHERE log_offset < ?"),
-                    start);
+                    schema.sql(
+                            "INSERT INTO pg_temp.rebuilt SELECT " + MirrorTable.COLUMNS
+                                    + " FROM ${table} WHERE log_offset < ? AND stream BETWEEN ? AND ? AND (stream ^@ ANY (?::text[])) = ?"),
+                    start,
+                    lowest,
+                    settings.streams().replace("*", MirrorTable.HIGHEST),
+                    StreamName.OF_CONSUMERS.toArray(String[]::new),
+                    StreamName.isOfConsumer(lowest));
         }
     }
 
@@ -98,19 +147,5 @@ public final class Rebuild {
         while (state.next().offset() < end.offset()) {
             state = copying.step(state, false).state();
         }
-    }
-
-    private void takeOver() throws SQLException {
-        database.script("ANALYZE pg_temp.rebuilt");
-        deleted = database.update(schema.sql("""
-                DELETE FROM ${table} t WHERE NOT EXISTS (
-                    SELECT FROM pg_temp.rebuilt r WHERE r.log_offset = t.log_offset
-                        AND (r.stream, r.at, r.writer, r.data, r.message, r.bytes)
-                            IS NOT DISTINCT FROM (t.stream, t.at, t.writer, t.data, t.message, t.bytes))"""));
-        inserted = database.update(schema.sql("INSERT INTO ${table} (" + MirrorTable.COLUMNS + """
-                ) SELECT * FROM pg_temp.rebuilt r WHERE NOT EXISTS (SELECT FROM ${table} t WHERE t.log_offset = r.log_offset)
-                ORDER BY log_offset"""));
-        database.update(schema.sql(
-                "UPDATE ${table_state} SET (streams, log_id, next_offset) = (SELECT * FROM pg_temp.rebuilt_state)"));
     }
 }

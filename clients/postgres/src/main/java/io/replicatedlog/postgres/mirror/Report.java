@@ -11,6 +11,7 @@ import io.replicatedlog.postgres.Work;
 import io.replicatedlog.postgres.mirror.MirrorTable.State;
 import jakarta.json.Json;
 import jakarta.json.JsonBuilderFactory;
+import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonValue;
@@ -26,7 +27,13 @@ final class Report {
 
     static final String POSITIONS = "consumer:";
 
-    private static final String OWNER = "mirror";
+    private static final String TABLE = "table";
+    private static final String RIVAL = "rival";
+    private static final String RIVAL_UNTIL = "rivalUntil";
+
+    /** A database that has only moved looks like a rival too, so the conflict ends by itself. */
+    private static final long CONFLICT_MS = TimeUnit.DAYS.toMillis(1);
+
     private static final int MAX_CAUSE_CHARACTERS = 300;
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -40,13 +47,16 @@ final class Report {
     private final LogStream positions;
     private final Consumer<String> notes;
 
+    /** Tells this table from an equally named one. */
+    private String place = "";
+
     private boolean isDue = true;
     private long sentNanos = System.nanoTime() - PERIOD_NANOS;
     private long sentOffset;
     private long failingOffset = -1;
     private long attempts;
 
-    /** The last cause for which a report has failed. */
+    /** The last note, which is not repeated. */
     private String named = "";
 
     Report(LogClient log, String name, Consumer<String> notes) {
@@ -54,6 +64,10 @@ final class Report {
         this.name = name;
         this.positions = log.stream(POSITIONS + name);
         this.notes = notes;
+    }
+
+    void setPlace(String present) {
+        place = present;
     }
 
     /** @param isLast true to report without delay */
@@ -101,14 +115,12 @@ final class Report {
         return System.nanoTime() - sentNanos >= PERIOD_NANOS;
     }
 
-    private static JsonObjectBuilder position(State state) {
+    /** It names no owner. So a consumer of this name tries to take over at once, and the primary refuses that consumer. */
+    private JsonObjectBuilder position(State state) {
         return JSON.createObjectBuilder()
                 .add("streams", state.streams())
                 .add("next", state.next().offset())
-                .add("generation", 0)
-                .add("owner", OWNER)
-                .add("aware", OWNER)
-                .add("leaseMs", 15_000)
+                .add(TABLE, place)
                 .add("erasures", true)
                 .add("mirror", true);
     }
@@ -122,6 +134,8 @@ final class Report {
             if (!last.entries().stream().allMatch(Report::isReplaceable)) {
                 complain("another consumer has that name; choose one with --consumer");
             } else if (last.next().logId().equals(state.next().logId())) {
+                last.entries()
+                        .forEach(entry -> addRival(entry.data().orElseThrow().asJsonObject(), position));
                 Work.answer(
                         positions.append(position.build().toString(), new AppendOptions().expectedEnd(last.next())));
             }
@@ -134,15 +148,35 @@ final class Report {
         }
     }
 
+    /** Two mirrors under one name would hide each other's lag. */
+    private void addRival(JsonObject last, JsonObjectBuilder position) {
+        if (last.containsKey("deleted")) {
+            return;
+        }
+        long nowMs = System.currentTimeMillis();
+        String other = last.getString(TABLE, place);
+        if (!other.equals(place)) {
+            position.add(RIVAL, other).add(RIVAL_UNTIL, nowMs + CONFLICT_MS);
+            say("Another mirror, " + other + ", has reported as the consumer " + name
+                    + ". Unless this table has moved from there, choose a name with --consumer");
+        } else if (last.get(RIVAL_UNTIL) instanceof JsonNumber until && until.longValue() > nowMs) {
+            position.add(RIVAL, last.getString(RIVAL, "")).add(RIVAL_UNTIL, until);
+        }
+    }
+
     private static boolean isReplaceable(FeedEvent.Entry entry) {
         return entry.data().orElse(null) instanceof JsonObject json
                 && (JsonValue.TRUE.equals(json.get("mirror")) || JsonValue.TRUE.equals(json.get("deleted")));
     }
 
     private void complain(String cause) {
-        if (!cause.equals(named)) {
-            named = cause;
-            notes.accept("The mirror cannot show itself as the consumer " + name + ": " + cause);
+        say("The mirror cannot show itself as the consumer " + name + ": " + cause);
+    }
+
+    private void say(String line) {
+        if (!line.equals(named)) {
+            named = line;
+            notes.accept(line);
         }
     }
 }

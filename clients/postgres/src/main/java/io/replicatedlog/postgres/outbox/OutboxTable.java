@@ -2,16 +2,20 @@ package io.replicatedlog.postgres.outbox;
 
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.postgres.Database;
+import io.replicatedlog.postgres.LastEntryColumn;
+import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.outbox.Receipt.Key;
 import io.replicatedlog.postgres.outbox.Receipt.Sent;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The statements of the relay, each a transaction of its own. In every snapshot, the rows of all receipts below the state's offset
@@ -23,16 +27,29 @@ final class OutboxTable {
     static final String LISTED =
             "unnest(?::bigint[], ?::text[], ?::text[], ?::bigint[]) AS r (id, tag, erases, log_offset)";
 
+    /** Pairs a row {@code o} with a listed one {@code r}. An erasure that was {@linkplain #RECALL recalled} has a new id. */
+    static final String IS_LISTED = "o.tag = r.tag AND (o.id = r.id OR o.erases AND o.stream = r.erases)";
+
+    /**
+     * Gives a restored database the erasures back that it has lost, from a query's tag, stream and offset. Each one ends at its original
+     * offset, so later events stay. Its place is before all rows, because it deletes the earlier ones of its stream.
+     */
+    static final String RECALL = """
+            INSERT INTO ${table} (tag, stream, log_offset, message, erases, sent_at, place, written_in) OVERRIDING SYSTEM VALUE
+            SELECT tag, erases, log_offset, 'repeated after a restore of the database', true, now(), 0, '0'\s""";
+
     /** A batch ends with the row that reaches this size. */
     private static final int BATCH_BYTES = 1 << 20;
-
-    private static final int MAX_DELETED_ROWS = 10_000;
 
     private static final String STATE = "s.outbox_id, s.name, s.log_id, s.next_offset, s.deleted_offset";
     private static final String ROW = "o.id, o.tag, o.erases, o.stream, o.message, o.log_offset";
 
     private final Database database;
     private final Schema schema;
+    private final LastEntryColumn lastEntry = new LastEntryColumn();
+
+    /** The expression for the place of the tables. */
+    private String place;
 
     /**
      * @param name empty before the first run
@@ -57,17 +74,62 @@ final class OutboxTable {
                 "SELECT " + STATE + ", " + ROW
                         + ", o.sent_at, o.refusal, o.refused_at, o.place, o.erased_at, l.log_offset"
                         + " FROM ${table} o, ${table_state} s, ${table_lost} l LIMIT 0");
-        if (database.query(
-                        "SELECT FROM pg_trigger WHERE tgrelid = ?::regclass AND tgname = 'number_at_commit' AND tgenabled <> 'D'",
-                        row -> true,
-                        schema.sql("${table}"))
-                .isEmpty()) {
-            throw schema.wrong("its trigger number_at_commit, which keeps the order, is missing or disabled", null);
-        }
+        place = schema.place(database);
     }
 
+    /** @throws OperatorNeededException if the tables are pinned to another database, as for each batch */
     State state() throws SQLException {
-        return database.one(schema.sql("SELECT " + STATE + " FROM ${table_state} s"), OutboxTable::state);
+        return database.one(schema.sql(stateQuery()), this::state);
+    }
+
+    private String stateQuery() {
+        return "SELECT " + STATE + ", " + LastEntryColumn.SELECTED
+                + " AS last_entry, nullif(to_jsonb(s) ->> 'pinned_to', " + place
+                + ") AS other_place FROM ${table_state} s LIMIT 1";
+    }
+
+    boolean isMigrated() throws SQLException {
+        return database.one(
+                schema.sql("SELECT " + LastEntryColumn.SELECTED + " IS NOT NULL FROM ${table_state} s"),
+                row -> row.getBoolean(1));
+    }
+
+    /**
+     * Ties the tables to this database.
+     *
+     * @param moves true to replace an earlier pin
+     * @return the place, if the pin was set
+     */
+    Optional<String> pin(boolean moves) throws SQLException {
+        if (!isMigrated()) {
+            throw new OperatorNeededException(
+                    "The table " + schema.table() + " cannot be pinned yet. Run the SQL of --print-migration first");
+        }
+        return database
+                .query(
+                        schema.sql("UPDATE ${table_state} SET format = ?, pinned_to = " + place
+                                + " WHERE pinned_to = '' OR ? RETURNING pinned_to"),
+                        row -> row.getString(1),
+                        Schema.PINNED_FORMAT,
+                        moves)
+                .stream()
+                .findFirst();
+    }
+
+    /** Moves the state to a restored log, within that transaction. */
+    void moveTo(Bookmark next, long deletedOffset) throws SQLException {
+        update(
+                "UPDATE ${table_state} SET log_id = ?, next_offset = ?, deleted_offset = least(deleted_offset, ?), "
+                        + lastEntry.assignment(),
+                next.logId(),
+                next.offset(),
+                deletedOffset,
+                LastEntryColumn.value(next));
+    }
+
+    /** The transaction of {@link #moveTo} is committed. */
+    void moved(Bookmark next) {
+        lastEntry.stored(next);
     }
 
     /** Gives a new outbox its name and its log, unless another relay has done so. */
@@ -108,21 +170,35 @@ final class OutboxTable {
     }
 
     private Batch batch(String rows, Object... parameters) throws SQLException {
-        List<Map.Entry<State, Optional<Row>>> found = database.queryByIndex(
-                schema.sql("SELECT " + STATE + ", " + ROW + " FROM ${table_state} s LEFT JOIN (" + rows
+        List<State> state = new ArrayList<>();
+        List<Optional<Row>> found = database.queryByIndex(
+                schema.sql("SELECT s.*, " + ROW + " FROM (" + stateQuery() + ") s LEFT JOIN (" + rows
                         + ") o ON true ORDER BY o.place"),
-                row -> Map.entry(state(row), row(row)),
+                row -> {
+                    if (state.isEmpty()) {
+                        state.add(state(row));
+                    }
+                    return row(row);
+                },
                 parameters);
         return new Batch(
-                found.stream().findFirst().orElseThrow(Database::withoutState).getKey(),
-                found.stream().flatMap(one -> one.getValue().stream()).toList());
+                state.stream().findFirst().orElseThrow(Database::withoutState),
+                found.stream().flatMap(Optional::stream).toList());
     }
 
-    private static State state(ResultSet row) throws SQLException {
+    private State state(ResultSet row) throws SQLException {
+        String pinned = row.getString("other_place");
+        if (pinned != null && !pinned.isEmpty()) {
+            throw new OperatorNeededException(
+                    "The table " + schema.table() + " is a copy of the outbox " + pinned
+                            + ", and sends nothing. If this database has replaced that one, run the command once with --move-pin."
+                            + " For another stage, name that stage's log, truncate the three tables of the outbox, and add --create");
+        }
         return new State(
                 row.getString("outbox_id"),
                 row.getString("name"),
-                new Bookmark(row.getString("log_id"), row.getLong("next_offset")),
+                lastEntry.read(
+                        new Bookmark(row.getString("log_id"), row.getLong("next_offset")), row.getString("last_entry")),
                 row.getLong("deleted_offset"));
     }
 
@@ -144,23 +220,26 @@ final class OutboxTable {
      *
      * @return the offsets of the rows that the table lacks
      */
-    LongSummaryStatistics mark(Bookmark from, long until, List<Sent> sent) throws SQLException {
+    LongSummaryStatistics mark(Bookmark from, Bookmark until, List<Sent> sent) throws SQLException {
         Object[] listed = columns(sent);
+        lastEntry.stored(until);
         return database
                 .queryByIndex(
                         schema.sql("""
                         WITH moved AS (
-                            UPDATE ${table_state} SET next_offset = ? WHERE log_id = ? AND next_offset = ? RETURNING log_id),
-                        listed AS (SELECT r.*, log_id FROM moved,\s""" + LISTED + """
-                        ),
+                            UPDATE ${table_state} SET next_offset = ?, %s WHERE log_id = ? AND next_offset = ? RETURNING log_id),
+                        listed AS (SELECT r.*, log_id FROM moved, %s),
                         marked AS (
                             UPDATE ${table} o SET sent_at = now(), log_offset = r.log_offset, refusal = NULL, refused_at = NULL
-                            FROM listed r WHERE o.id = r.id AND o.tag = r.tag RETURNING o.id, o.tag)
+                            FROM listed r WHERE o.id = r.id AND o.tag = r.tag RETURNING o.id, o.tag),
+                        lacking AS (SELECT * FROM listed WHERE (id, tag) NOT IN (SELECT * FROM marked)),
+                        recalled AS (%s FROM lacking WHERE erases <> '')
                         INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id)
-                        SELECT id, tag, nullif(erases, ''), log_offset, log_id FROM listed WHERE (id, tag) NOT IN (SELECT * FROM marked)
-                        ON CONFLICT DO NOTHING RETURNING log_offset"""),
+                        SELECT id, tag, nullif(erases, ''), log_offset, log_id FROM lacking
+                        ON CONFLICT DO NOTHING RETURNING log_offset""".formatted(lastEntry.assignment(), LISTED, RECALL)),
                         row -> row.getLong(1),
-                        until,
+                        until.offset(),
+                        LastEntryColumn.value(until),
                         from.logId(),
                         from.offset(),
                         listed[0],
@@ -197,21 +276,23 @@ final class OutboxTable {
     }
 
     /**
-     * Marks a row with its cause, unless another relay has sent it meanwhile.
+     * Marks rows with their causes, unless another relay has sent them meanwhile.
      *
-     * @return true if the row was not marked before
+     * @return the ids of the rows that were not marked before
      */
-    boolean refuse(Row row, String cause) throws SQLException {
-        return database.query(
-                        schema.sql("""
-                UPDATE ${table} o SET refusal = ?, refused_at = now() FROM ${table} old
-                WHERE old.id = o.id AND o.id = ? AND o.tag = ? AND (o.sent_at IS NULL OR o.erases AND o.erased_at IS NULL)
-                RETURNING old.refusal IS NULL"""),
-                        changed -> changed.getBoolean(1),
-                        cause,
-                        row.key().id(),
-                        row.key().tag())
-                .contains(true);
+    Set<Long> refuse(Map<Row, String> causes) throws SQLException {
+        return Set.copyOf(database.queryByIndex(
+                schema.sql("""
+                        WITH marked AS (
+                            UPDATE ${table} o SET refusal = r.cause, refused_at = now()
+                            FROM unnest(?::bigint[], ?::text[], ?::text[]) AS r (id, tag, cause), ${table} earlier
+                            WHERE o.id = r.id AND o.tag = r.tag AND earlier.id = r.id AND (o.sent_at IS NULL OR o.erases AND o.erased_at IS NULL)
+                            RETURNING o.id, earlier.refusal)
+                        SELECT id FROM marked WHERE refusal IS NULL"""),
+                row -> row.getLong(1),
+                causes.keySet().stream().mapToLong(row -> row.key().id()).toArray(),
+                causes.keySet().stream().map(row -> row.key().tag()).toArray(String[]::new),
+                causes.values().toArray(String[]::new)));
     }
 
     long countRefused() throws SQLException {
@@ -224,28 +305,38 @@ final class OutboxTable {
         update("UPDATE ${table} SET refusal = NULL, refused_at = NULL WHERE refusal IS NOT NULL");
     }
 
-    /** Deletes the rows whose entries the log has erased. */
-    void erased(Row erasure, String logId) throws SQLException {
-        update(
-                """
-                WITH done AS (
-                    UPDATE ${table} SET erased_at = now(), refusal = NULL, refused_at = NULL
-                    WHERE id = ? AND tag = ? AND log_offset = ? AND EXISTS (SELECT FROM ${table_state} WHERE log_id = ? FOR SHARE)
-                    RETURNING true)
-                DELETE FROM ${table}
-                WHERE stream = ? AND sent_at IS NOT NULL AND NOT erases AND coalesce(log_offset, -1) < ? AND EXISTS (SELECT FROM done)""",
-                erasure.key().id(),
-                erasure.key().tag(),
-                erasure.offset(),
-                logId,
-                erasure.stream(),
-                erasure.offset());
+    /**
+     * Deletes some of the rows whose entries the log has erased. The last portion marks the erasure as done.
+     *
+     * @return their number
+     */
+    long deleteErased(Row erasure, String logId, int most) throws SQLException {
+        return database.queryUnlessLocked(
+                        schema.sql("""
+                        WITH chosen AS (SELECT ARRAY(
+                            SELECT id FROM ${table}
+                            WHERE stream = ? AND sent_at IS NOT NULL AND NOT erases AND coalesce(log_offset, -1) < ? LIMIT ?) AS ids),
+                        done AS (
+                            UPDATE ${table} SET erased_at = CASE WHEN cardinality(ids) < ? THEN now() END, refusal = NULL, refused_at = NULL FROM chosen
+                            WHERE id = ? AND tag = ? AND log_offset = ? AND EXISTS (SELECT FROM ${table_state} WHERE log_id = ? FOR SHARE)
+                            RETURNING ids),
+                        gone AS (DELETE FROM ${table} WHERE id = ANY ((SELECT ids FROM done)::bigint[]))
+                        SELECT (SELECT cardinality(ids) FROM done)"""),
+                        row -> row.getLong(1),
+                        erasure.stream(),
+                        erasure.offset(),
+                        most,
+                        most,
+                        erasure.key().id(),
+                        erasure.key().tag(),
+                        erasure.offset(),
+                        logId)
+                .get(0);
     }
 
-    /** @return true if more rows may be due */
-    boolean deleteOld(Duration keep, String logId) throws SQLException {
-        return MAX_DELETED_ROWS
-                == database.one(schema.sql("""
+    /** @return the number of rows */
+    long deleteOld(Duration keep, String logId, int most) throws SQLException {
+        return database.queryUnlessLocked(schema.sql("""
                         WITH gone AS (
                             DELETE FROM ${table} WHERE sent_at IS NOT NULL AND id = ANY (ARRAY(
                                 SELECT id FROM ${table}
@@ -256,7 +347,8 @@ final class OutboxTable {
                         noted AS (
                             UPDATE ${table_state} SET deleted_offset = (SELECT max(log_offset) FROM gone)
                             WHERE deleted_offset < (SELECT max(log_offset) FROM gone))
-                        SELECT count(*) FROM gone"""), row -> row.getInt(1), keep.toMillis(), logId, MAX_DELETED_ROWS);
+                        SELECT count(*) FROM gone"""), row -> row.getLong(1), keep.toMillis(), logId, most)
+                .get(0);
     }
 
     private void update(String sql, Object... parameters) throws SQLException {

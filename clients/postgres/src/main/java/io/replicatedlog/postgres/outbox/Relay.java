@@ -25,9 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -48,16 +48,16 @@ public final class Relay implements Work {
     /** The receipt of so many erasures with the longest names still fits into one message. */
     private static final int MAX_BATCH_ROWS = 4_000;
 
-    private static final int MAX_ERASURES = 20;
-
     /** A notification would make all commits of the database take one lock, so the relay asks. */
     private static final long POLL_MS = 20;
 
+    /** After this time without a row, the pauses grow by a 40th of the further time, up to the longest one. */
+    private static final long QUIET_MS = 15_000;
+
+    private static final long LONGEST_POLL_MS = 1_000;
+
     /** The period of the work that no new row causes. */
     private static final long UPKEEP_NANOS = TimeUnit.SECONDS.toNanos(3);
-
-    /** The refusals that one row can cause. */
-    private static final Set<Integer> OF_ROW = Set.of(400, 403, 409, 413);
 
     private final LogClient log;
     private final Database database;
@@ -67,6 +67,9 @@ public final class Relay implements Work {
     private final OutboxTable table;
     private final String stream;
     private final Feed receipts;
+    private final OutboxChecks checks;
+    private final Refusals refusals;
+    private final Deletions deletions;
 
     /** Halved by a refusal, to find its row. */
     private int batchRows = MAX_BATCH_ROWS;
@@ -75,12 +78,21 @@ public final class Relay implements Work {
     private boolean mayHaveErasures = true;
     private boolean hasNamedStranger;
     private long upkeepNanos = System.nanoTime();
+    private long lastRowNanos = System.nanoTime();
+    private boolean mayHaveOldRows;
 
     /**
      * @param keep how long a sent row stays
      * @param resend the offset of the state for which an operator has decided to send the rows in doubt
      */
-    public record Settings(String name, Duration keep, OptionalLong resend) {}
+    public record Settings(String name, Duration keep, OptionalLong resend, Pin pin) {}
+
+    /** What the start does about the pin, which ties the tables to their database. */
+    public enum Pin {
+        LEAVE,
+        SET_IF_MISSING,
+        MOVE
+    }
 
     public Relay(LogClient log, Database database, Schema schema, Settings settings, Consumer<String> notes) {
         this.log = log;
@@ -91,12 +103,36 @@ public final class Relay implements Work {
         this.table = new OutboxTable(database, schema);
         this.stream = RECEIPTS + settings.name();
         this.receipts = log.feed(stream).withErased();
+        this.checks = new OutboxChecks(database, schema);
+        this.refusals = new Refusals(log, table, stream, notes);
+        this.deletions = new Deletions(log, database, table, refusals, notes);
+    }
+
+    @Override
+    public void requireTables() throws SQLException {
+        table.require();
+    }
+
+    @Override
+    public void inspect(boolean mayBegin, Consumer<String> warnings) throws SQLException {
+        checks.inspect(warnings);
+        if (mayBegin && schema.begin(database, "sent_at IS NOT NULL")) {
+            notes.accept("The table " + schema.table() + " had no state, and begins as a new outbox");
+        }
+        if (!table.isMigrated()) {
+            warnings.accept(
+                    "The table " + schema.table()
+                            + " is of release 0.6.0. Its SERIALIZABLE writers abort each other, it cannot be pinned, and a stopped outbox can miss a revert of the log. Run the SQL of --print-migration");
+        }
+        if (settings.pin() != Pin.LEAVE) {
+            table.pin(settings.pin() == Pin.MOVE).ifPresent(place -> notes.accept("Pinned the outbox to " + place));
+        }
+        requireName(table.state());
+        OutboxChecks.compareExpiry(answer(log.cluster()), stream, settings.keep(), warnings);
     }
 
     @Override
     public void start() throws SQLException {
-        table.require();
-        requireName(table.state());
         answer(receipts.readEnd(Level.LINEARIZABLE));
         table.forgetRefusals();
     }
@@ -115,20 +151,26 @@ public final class Relay implements Work {
                 mustReadReceipts = !readReceipts(table.state());
             } else if (System.nanoTime() - upkeepNanos >= 0) {
                 upkeep();
-            } else if (mayHaveErasures) {
-                Batch erasures = table.erasures(false, MAX_ERASURES);
-                erase(erasures);
-                mayHaveErasures = erasures.rows().size() == MAX_ERASURES;
             } else {
-                return sendUnsent();
+                mayHaveErasures = mayHaveErasures && deletions.eraseSome();
+                mayHaveOldRows = mayHaveOldRows
+                        && deletions.deleteOld(
+                                settings.keep(), table.state().next().logId());
+                return sendUnsent() || mayHaveErasures || mayHaveOldRows;
             }
         } catch (LogReplacedException e) {
-            State state = table.state();
-            new RestoredLog(database, schema, receipts, state).adopt(isAccepted(state), notes);
-            mustReadReceipts = true;
-            mayHaveErasures = true;
+            adoptLog();
         }
         return true;
+    }
+
+    private void adoptLog() throws SQLException {
+        mustReadReceipts = true;
+        mayHaveErasures = true;
+        mayHaveOldRows = false;
+        deletions.forgetLog();
+        State state = table.state();
+        new RestoredLog(database, schema, table, receipts, state).adopt(isAccepted(state), notes);
     }
 
     @Override
@@ -138,11 +180,15 @@ public final class Relay implements Work {
             throw new OperatorNeededException("The log has refused " + refused + (refused == 1 ? " row" : " rows")
                     + " of the table " + schema.table() + "; the column refusal has the cause");
         }
+        deletions.failure().ifPresent(cause -> {
+            throw new OperatorNeededException("All rows are sent, but old ones stay in the table " + schema.table());
+        });
     }
 
     @Override
     public long idleMs() {
-        return POLL_MS;
+        long quietMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastRowNanos);
+        return Math.max(POLL_MS, Math.min(LONGEST_POLL_MS, (quietMs - QUIET_MS) / 40));
     }
 
     @Override
@@ -156,17 +202,17 @@ public final class Relay implements Work {
 
     /** The read of the receipts also notices a restore, and keeps the state ahead of trims. */
     private void upkeep() throws SQLException {
+        mustReadReceipts = !readReceipts(table.state());
+        if (mustReadReceipts) {
+            return;
+        }
+        upkeepNanos = System.nanoTime() + Math.max(UPKEEP_NANOS, TimeUnit.MILLISECONDS.toNanos(15 * idleMs()));
+        mayHaveErasures = true;
+        mayHaveOldRows = true;
         boolean isSent = send(table.refused());
-        if (erase(table.erasures(true, 1)) || isSent) {
+        if (deletions.retryOne() || isSent) {
             table.forgetRefusals(); // they may have had the same cause
         }
-        State state = table.state();
-        boolean isCurrent = readReceipts(state);
-        boolean hasMore =
-                isCurrent && table.deleteOld(settings.keep(), state.next().logId());
-        upkeepNanos = System.nanoTime() + (hasMore ? UPKEEP_NANOS / 10 : UPKEEP_NANOS);
-        mustReadReceipts = !isCurrent;
-        mayHaveErasures = true;
     }
 
     // --- receipts
@@ -186,6 +232,10 @@ public final class Relay implements Work {
             passGap(state, e.start().orElseThrow(() -> e), "A trim may have taken");
             return false;
         }
+        if (page.committed() < state.next().offset()) { // a revert, under a state without a last entry
+            adoptLog();
+            return false;
+        }
         // From offset 0, the log reports no trim of a stream that has lost all its entries.
         if (state.next().offset() == 0 && page.start() > 0) {
             passGap(state, page.start(), "A trim may have taken");
@@ -194,7 +244,7 @@ public final class Relay implements Work {
         List<FeedEvent.Entry> readable =
                 page.entries().stream().takeWhile(entry -> !entry.erased()).toList();
         if (readable.size() == page.entries().size()) {
-            mark(state, page.next().offset(), rowsOf(readable, state));
+            mark(state, page.next(), rowsOf(readable, state));
             return !page.hasMore();
         }
         if (readable.isEmpty()) {
@@ -204,7 +254,7 @@ public final class Relay implements Work {
                     .orElseThrow();
             passGap(state, last.offset() + 1, "An erasure has taken");
         } else {
-            mark(state, readable.get(readable.size() - 1).offset() + 1, rowsOf(readable, state));
+            mark(state, readable.get(readable.size() - 1).bookmark(), rowsOf(readable, state));
         }
         return false;
     }
@@ -236,16 +286,16 @@ public final class Relay implements Work {
         if (ids.getCount() > 0 && !isAccepted(state)) {
             throw new OperatorNeededException(gap + ". So the " + ids.getCount() + " unsent rows of " + schema.table()
                     + ", with ids from " + ids.getMin() + " to " + ids.getMax()
-                    + ", are in doubt: the log may have had them. Set sent_at for those that must not be sent, and add --resend "
+                    + ", are in doubt: the log may have had them, and would then get them twice. Set sent_at for those that must not be sent, and add --resend "
                     + state.next().offset());
         }
         notes.accept(gap
                 + (ids.getCount() == 0 ? ". No row is unsent, so none is in doubt" : ". Sending the rows in doubt"));
-        mark(state, end, List.of());
+        mark(state, new Bookmark(state.next().logId(), end), List.of());
     }
 
-    private void mark(State state, long until, List<Receipt.Sent> rows) throws SQLException {
-        if (until <= state.next().offset()) {
+    private void mark(State state, Bookmark until, List<Receipt.Sent> rows) throws SQLException {
+        if (until.offset() <= state.next().offset()) {
             return;
         }
         LongSummaryStatistics lost = table.mark(state.next(), until, rows);
@@ -255,7 +305,8 @@ public final class Relay implements Work {
                     "The log has " + lost.getCount() + " rows that the database lacks, at offsets from " + lost.getMin()
                             + " to " + lost.getMax()
                             + ". The database was restored or has failed over, so their transactions are in doubt; see "
-                            + schema.table() + "_lost, also for erasures that you must repeat");
+                            + schema.table()
+                            + "_lost. This command repeats the erasures among them; do not ask for those again");
         }
     }
 
@@ -273,8 +324,13 @@ public final class Relay implements Work {
             append(new Batch(state, List.of()));
             return true;
         }
+        if (batch.rows().isEmpty()) {
+            return false;
+        }
+        lastRowNanos = System.nanoTime();
+        checks.requireOrder();
         send(batch);
-        return !batch.rows().isEmpty();
+        return true;
     }
 
     /** @return true if the log has stored rows */
@@ -287,35 +343,23 @@ public final class Relay implements Work {
             batchRows = Math.min(MAX_BATCH_ROWS, 2 * batchRows);
             return isStored;
         } catch (RefusedException e) {
-            requireOfRow(e);
-            narrow(batch.rows(), e.getMessage());
+            refusals.requireOfRow(e);
+            if (e.status() != Refusals.FORBIDDEN
+                    || batch.rows().size() == 1
+                    || !refusals.markForbiddenStreams(batch.rows())) {
+                narrow(batch.rows(), e.getMessage());
+            }
         } catch (IllegalArgumentException e) {
             narrow(batch.rows(), e.getMessage());
         }
         return false;
     }
 
-    private void requireOfRow(RefusedException refusal) {
-        if (refusal instanceof LogReplacedException
-                || !OF_ROW.contains(refusal.status())
-                || refusal.getMessage().contains(stream)) {
-            throw refusal;
-        }
-    }
-
     private void narrow(List<Row> rows, String cause) throws SQLException {
         if (rows.size() == 1) {
-            refuse(rows.get(0), cause);
+            refusals.mark(Map.of(rows.get(0), cause));
         } else {
             batchRows = rows.size() / 2;
-        }
-    }
-
-    private void refuse(Row row, String cause) throws SQLException {
-        if (table.refuse(row, cause)) {
-            notes.accept("The log refuses row " + row.key().id()
-                    + (row.key().erases() ? ", the erasure of " : ", which holds back the stream ") + row.stream()
-                    + ": " + cause);
         }
     }
 
@@ -330,13 +374,8 @@ public final class Relay implements Work {
         for (Row row : batch.rows()) {
             append = row.key().erases() ? append : append.add(row.stream(), row.message());
         }
-        long offset;
         try {
-            offset = receipt.messages()
-                    + answer(log.appendAll(
-                                    append.add(stream, receipt.message()),
-                                    new AppendOptions().w(WriteConcern.MAJORITY)))
-                            .offset();
+            answer(log.appendAll(append.add(stream, receipt.message()), new AppendOptions().w(WriteConcern.MAJORITY)));
         } catch (RefusedException e) {
             if (!"end-moved".equals(e.type()) && !"key-forgotten".equals(e.type())) {
                 throw e;
@@ -344,24 +383,7 @@ public final class Relay implements Work {
             mustReadReceipts = true;
             return false;
         }
-        mark(state, offset + 1, receipt.sent(offset));
+        mustReadReceipts = !readReceipts(state); // only a read tells the epoch of the receipt
         return true;
-    }
-
-    /** Each erasure has an upper offset, so it may come late, or twice. @return true if the log has stored one */
-    private boolean erase(Batch erasures) throws SQLException {
-        String logId = erasures.state().next().logId();
-        boolean isStored = false;
-        for (Row row : erasures.rows()) {
-            try {
-                answer(log.eraseBefore(row.stream(), new Bookmark(logId, row.offset()), row.message()));
-                table.erased(row, logId);
-                isStored = true;
-            } catch (RefusedException e) {
-                requireOfRow(e);
-                refuse(row, e.getMessage());
-            }
-        }
-        return isStored;
     }
 }

@@ -7,6 +7,7 @@ import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
@@ -18,13 +19,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Moves an outbox to a log with another id, in one transaction. Afterwards a row counts as sent only if that log has its receipt, or
+ * Moves an outbox to a log that was restored or reverted, in one transaction. Afterwards a row counts as sent only if that log has its receipt, or
  * has trimmed it. Serves one attempt.
  */
 final class RestoredLog {
 
     private final Database database;
     private final Schema schema;
+    private final OutboxTable table;
     private final Feed receipts;
     private final State state;
 
@@ -34,12 +36,18 @@ final class RestoredLog {
     /** The offset of the newest receipt that the log has from its backup; -1 for none. */
     private long inherited = -1;
 
-    private boolean hasErased;
+    /** The offset of the newest receipt that this log has from the outbox's last one; -1 for none. All before it is the same in both logs. */
+    private long shared = -1;
+
+    /** The offset of the newest erased receipt; -1 for none. */
+    private long erased = -1;
+
     private long resent;
     private long lost;
 
     /** @param receipts with the erased ones */
-    RestoredLog(Database database, Schema schema, Feed receipts, State state) {
+    RestoredLog(Database database, Schema schema, OutboxTable table, Feed receipts, State state) {
+        this.table = table;
         this.database = database;
         this.schema = schema;
         this.receipts = receipts;
@@ -52,9 +60,17 @@ final class RestoredLog {
      * @param isAccepted whether an operator has decided to send the rows in doubt again
      */
     void adopt(boolean isAccepted, Consumer<String> notes) throws SQLException {
-        if (database.inTransaction(() -> readReceipts() && compare(isAccepted))) {
-            notes.accept("The log was restored or replaced: it is now "
-                    + page.next().logId() + ". Sending " + resent
+        if (isReplaced()
+                && database.inTransaction(() -> {
+                    readReceipts();
+                    return compare(isAccepted);
+                })) {
+            table.moved(page.next());
+            notes.accept((isReverted()
+                            ? "The log was replaced by an older state, as after a revert of disks"
+                            : "The log was restored or replaced: it is now "
+                                    + page.next().logId())
+                    + ". Sending " + resent
                     + " rows again, because it has no receipt of them"
                     + (lost == 0
                             ? ""
@@ -62,8 +78,21 @@ final class RestoredLog {
         }
     }
 
-    /** @return false if the log has the old id after all */
-    private boolean readReceipts() throws SQLException {
+    /** @return false if another relay has moved the state already */
+    private boolean isReplaced() {
+        try {
+            return answer(receipts.read(state.next(), 1, Level.LINEARIZABLE)).committed()
+                    < state.next().offset();
+        } catch (LogReplacedException e) {
+            return true;
+        }
+    }
+
+    private boolean isReverted() {
+        return page.next().logId().equals(state.next().logId());
+    }
+
+    private void readReceipts() throws SQLException {
         database.script("CREATE TEMPORARY TABLE receipted (id bigint, tag text, erases text, log_offset bigint,"
                 + " is_new boolean) ON COMMIT DROP");
         long lowestId = database.one(schema.sql("SELECT min(id) FROM ${table}"), row -> row.getLong(1));
@@ -71,27 +100,26 @@ final class RestoredLog {
         do {
             page = answer(receipts.read(from, Relay.PAGE_RECEIPTS, Level.LINEARIZABLE));
             from = page.next();
-            if (from.logId().equals(state.next().logId())) {
-                return false;
-            }
             List<Receipt.Sent> known = new ArrayList<>();
             List<Receipt.Sent> unread = new ArrayList<>();
             page.entries().forEach(entry -> sort(entry, known, unread));
-            known.removeIf(sent -> sent.row().id() < lowestId);
+            known.removeIf(sent -> sent.row().id() < lowestId && !sent.row().erases());
             store(known, false);
             store(unread, true);
         } while (page.hasMore());
         database.script("ANALYZE receipted");
-        return true;
     }
 
     /** @param unread receives the rows of a receipt that this database has never seen */
     private void sort(FeedEvent.Entry entry, List<Receipt.Sent> known, List<Receipt.Sent> unread) {
-        hasErased |= entry.erased();
+        erased = entry.erased() ? entry.offset() : erased;
         Receipt.of(entry)
                 .filter(receipt -> receipt.outboxId().equals(state.outboxId()))
                 .ifPresent(receipt -> {
-                    boolean isInherited = !receipt.logId().equals(entry.logId());
+                    boolean isInherited = isReverted()
+                            ? entry.offset() < state.next().offset()
+                            : !receipt.logId().equals(entry.logId());
+                    shared = isInherited && receipt.logId().equals(state.next().logId()) ? entry.offset() : shared;
                     inherited = isInherited ? entry.offset() : inherited;
                     (isInherited && entry.offset() < state.next().offset() ? known : unread)
                             .addAll(receipt.sent(entry.offset()));
@@ -118,42 +146,46 @@ final class RestoredLog {
         }
         Optional<String> doubt = doubt(deleted.get(0));
         if (doubt.isPresent() && !isAccepted) {
-            throw new OperatorNeededException("This is log " + page.next().logId() + ", not "
-                    + state.next().logId() + ". "
+            throw new OperatorNeededException("This is log " + page.next().logId()
+                    + (isReverted()
+                            ? ", in an older state"
+                            : ", not " + state.next().logId()) + ". "
                     + doubt.get() + ". To send all rows of " + schema.table()
                     + " that have no receipt there, add --resend "
                     + state.next().offset());
         }
-        // The receipts are in one order. So a log that has a later one once had those that it has trimmed.
-        resent = update("""
+        // The receipts are in one order. So a log that has a later one once had those that it has trimmed or erased.
+        resent = update(
+                """
                 UPDATE ${table} o SET sent_at = NULL, log_offset = NULL, erased_at = NULL
-                WHERE log_offset >= ? AND NOT EXISTS (SELECT FROM receipted r WHERE r.id = o.id AND r.tag = o.tag)""", inherited < 0 ? 0 : page.start());
+                WHERE log_offset >= ? AND NOT EXISTS (SELECT FROM receipted r WHERE %s)""".formatted(OutboxTable.IS_LISTED),
+                inherited < 0 ? 0 : Math.max(page.start(), Math.min(shared, erased) + 1));
         update("""
                 UPDATE ${table} o SET sent_at = coalesce(sent_at, now()), log_offset = r.log_offset
-                FROM receipted r WHERE r.id = o.id AND r.tag = o.tag AND o.log_offset IS DISTINCT FROM r.log_offset""");
+                FROM receipted r WHERE %s AND o.log_offset IS DISTINCT FROM r.log_offset""".formatted(OutboxTable.IS_LISTED));
         // An erasure follows its receipt, so the backup may end between them.
         update("UPDATE ${table} SET erased_at = NULL WHERE erases AND erased_at IS NOT NULL");
-        lost = update("""
-                INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id)
-                SELECT id, tag, nullif(erases, ''), log_offset, ? FROM receipted r
-                WHERE is_new AND NOT EXISTS (SELECT FROM ${table} o WHERE r.id = o.id AND r.tag = o.tag)
-                ON CONFLICT DO NOTHING""", page.next().logId());
-        update(
-                "UPDATE ${table_state} SET log_id = ?, next_offset = ?, deleted_offset = least(deleted_offset, ?)",
-                page.next().logId(),
-                page.next().offset(),
-                inherited);
+        String lacking = " FROM receipted r WHERE is_new AND NOT EXISTS (SELECT FROM ${table} o WHERE "
+                + OutboxTable.IS_LISTED + ")";
+        lost = update(
+                "INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id) SELECT id, tag, nullif(erases, ''), log_offset, ?"
+                        + lacking + " ON CONFLICT DO NOTHING",
+                page.next().logId());
+        update(OutboxTable.RECALL + lacking + " AND erases <> ''");
+        table.moveTo(page.next(), inherited);
         return true;
     }
 
     private Optional<String> doubt(long deletedOffset) {
+        if (erased > shared) {
+            return Optional.of("Its receipts up to offset " + erased
+                    + " are erased or expired. If it is a restore of the outbox's log, it has the rows up to there, and --resend would double them."
+                    + " So first run: DELETE FROM " + schema.table() + " WHERE log_offset <= " + erased);
+        }
         if (inherited < 0) {
             return Optional.of(
                     "It has no receipt of this outbox: it is a wrong log, its backup is older than the outbox,"
                             + " or the receipts were trimmed. Check the URL. All rows are in doubt");
-        }
-        if (hasErased) {
-            return Optional.of("Some of its receipts are erased, so all rows without a receipt are in doubt");
         }
         return deletedOffset > inherited
                 ? Optional.of("It lacks the rows that had the offsets " + (inherited + 1) + " to " + deletedOffset

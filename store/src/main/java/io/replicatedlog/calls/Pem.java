@@ -1,4 +1,4 @@
-package io.replicatedlog.tls;
+package io.replicatedlog.calls;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -22,7 +22,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** The certificates and the private key in a PEM text. Other blocks, and text between blocks, are ignored. No message has a key. */
-record Pem(String text) {
+public record Pem(String text) {
 
     private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
     private static final Pattern BEGIN = Pattern.compile("-----BEGIN ");
@@ -35,7 +35,7 @@ record Pem(String text) {
     private static final int LONG_LENGTH = 0x80;
 
     /** At least one certificate, without repetitions. */
-    List<X509Certificate> certificates() throws GeneralSecurityException {
+    public List<X509Certificate> certificates() throws GeneralSecurityException {
         List<X509Certificate> found = new ArrayList<>();
         for (MatchResult block : blocks("CERTIFICATE")) {
             found.add((X509Certificate) CertificateFactory.getInstance("X.509")
@@ -48,7 +48,7 @@ record Pem(String text) {
     }
 
     /** The private key, in PKCS#8, PKCS#1 or SEC1; empty if it belongs to another public key. */
-    Optional<PrivateKey> keyOf(PublicKey wanted) throws GeneralSecurityException {
+    public Optional<PrivateKey> keyOf(PublicKey wanted) throws GeneralSecurityException {
         MatchResult block = blocks("(RSA |EC )?PRIVATE KEY").stream()
                 .findFirst()
                 .orElseThrow(() -> new KeyException("the file has no private key"));
