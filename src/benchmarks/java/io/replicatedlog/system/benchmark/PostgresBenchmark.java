@@ -51,6 +51,7 @@ class PostgresBenchmark {
                 pgbench(postgres, shop, "outbox", 30);
                 commands.start(optimizing(commands.mirror(reports.url(), "")));
                 latency(shop, reports);
+                idle(shop, reports);
             }
         }
     }
@@ -141,5 +142,21 @@ class PostgresBenchmark {
         System.out.printf(
                 "from a commit to the other table: median %.0f ms, 95th percentile %.0f ms%n",
                 ms[COMMITS / 2], ms[COMMITS * 95 / 100]);
+    }
+
+    /** Counts from the other database, so that the count adds no transaction. */
+    private static void idle(Db shop, Db reports) throws InterruptedException {
+        String count = "SELECT xact_commit + xact_rollback FROM pg_stat_database WHERE datname = '" + shop.name + "'";
+        Thread.sleep(60_000);
+        long before = Long.parseLong(reports.one(count));
+        Thread.sleep(60_000);
+        long transactions = Long.parseLong(reports.one(count)) - before;
+        shop.sql(DatabaseCommands.insert("order-1 {\"id\":\"late\"}"));
+        long startNanos = System.nanoTime();
+        assertThat(reports.one("SELECT orders_wait(id => 'late', timeout => '60 s')"))
+                .isEqualTo("t");
+        System.out.printf(
+                "an idle outbox: %.1f transactions/s; its next row takes %.0f ms%n",
+                transactions / 60.0, (System.nanoTime() - startNanos) / 1e6);
     }
 }

@@ -133,7 +133,8 @@ class ReleasedTablesIT {
             soon().until(() -> reports.sql("SELECT FROM invoices").size() == expected.size());
             assertThat(List.of(relay.printed(), mirror.printed()))
                     .allSatisfy(notes -> assertThat(notes).containsOnlyOnce("--print-migration"));
-            relay.close();
+            relay.terminate();
+            relay.awaitStatus();
             shop.sql(DatabaseCommands.insert("migrated unsent during the migration"));
             service.setAutoCommit(false);
             Postgres.run(service, DatabaseCommands.insert("migrated open during the migration"));

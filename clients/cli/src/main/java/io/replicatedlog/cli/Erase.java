@@ -119,7 +119,7 @@ final class Erase implements Callable<Integer> {
         if (answer.type().endsWith(":not-found")) {
             throw new CommandFailure("A node is older than 0.4.0, and cannot erase; upgrade all nodes first");
         }
-        if (answer.type().endsWith(":log-replaced")) {
+        if (AdminCalls.LOG_REPLACED.equals(answer.type())) {
             throw new CommandFailure("This is not log " + logId
                     + ", so its offsets may mean other entries. Find the message again with read --where or --contains; "
                     + NOTHING_ERASED);

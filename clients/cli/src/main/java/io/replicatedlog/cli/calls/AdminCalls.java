@@ -48,9 +48,11 @@ public final class AdminCalls {
     public static final String CANNOT_ERASE = "urn:replicated-log:problem:cannot-erase";
 
     public static final String CANNOT_TRIM = "urn:replicated-log:problem:cannot-trim";
+    public static final String LOG_REPLACED = "urn:replicated-log:problem:log-replaced";
 
     /** Conflicts that must not be repeated: a later attempt could delete entries that the first one could not. */
-    private static final List<String> FINAL_CONFLICTS = List.of(NOTHING_TO_ERASE, CANNOT_ERASE, CANNOT_TRIM);
+    private static final List<String> FINAL_CONFLICTS =
+            List.of(NOTHING_TO_ERASE, CANNOT_ERASE, CANNOT_TRIM, LOG_REPLACED);
 
     private static final JsonReaderFactory READERS = Json.createReaderFactory(Map.of());
     private static final int STATE_TIMEOUT_SECONDS = 5;
