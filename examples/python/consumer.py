@@ -17,12 +17,12 @@ def consume(name: str, streams: str, handle: Callable[[dict[str, Any]], None]) -
         try:
             run(f"consumer:{name}", streams, handle)
         except Refused as refusal:
-            if refusal.status not in (409, 410, 412):  # a restore, a trim or a rewind: read the position again
+            if refusal.status not in (409, 410, 412):  # a restore, a revert, a trim or a rewind: read the position again
                 raise
 
 
 def run(own: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> None:
-    last, log_id = call(f"streams/{own}?from=last&level=linearizable")
+    last, seen = call(f"streams/{own}?from=last&level=linearizable")
     position = json.loads(last["entries"][0]["message"]) if last["entries"] else {"deleted": True, "generation": 0}
     if "hold" in position:  # a command is about to store a position
         time.sleep(1)
@@ -39,18 +39,18 @@ def run(own: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> Non
     due = time.monotonic()
     while True:
         if time.monotonic() >= due:
-            stored, _ = call("append", {"stream": own, "data": position, "expect": {own: expected}}, log_id)
+            stored, _ = call("append", {"stream": own, "data": position, "expect": {own: expected}}, seen)
             expected = stored["offset"] + 1
             due = time.monotonic() + REFRESH_SECONDS
 
-        page, _ = call(f"{source}from={position['next']}&level=committed&limit=100&waitMs=2000", log_id=log_id)
+        page, seen = call(f"{source}from={position['next']}&level=committed&limit=100&waitMs=2000", seen=seen)
         for entry in page["entries"]:
             if not entry["stream"].startswith(("consumer:", "failed:")):
                 handle(entry)
                 due = 0
         position["next"] = page["next"]
 
-        if due > 0 and call(f"streams/{own}?from={expected}&limit=1", log_id=log_id)[0]["entries"]:
+        if due > 0 and call(f"streams/{own}?from={expected}&limit=1", seen=seen)[0]["entries"]:
             due = 0  # an operator has changed the position; the next append finds that out
 
 

@@ -30,13 +30,19 @@ def token() -> str:
     return (Path(file).read_text("utf-8-sig") if file else os.environ.get("REPLICATEDLOG_TOKEN", "")).strip()
 
 
-def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
-    """Reads, or appends a body. Tries node after node until one answers. Returns the answer and the id of the log."""
-    headers = {"Content-Type": "application/json"}
+def reach(seen: dict[str, str]) -> int:
+    return int(seen.get("Log-Last-Entry", "-1").partition("@")[0])
+
+
+def call(path: str, body: object = None, seen: dict[str, str] | None = None) -> tuple[Any, dict[str, str]]:
+    """Reads, or appends a body. Tries node after node until one answers.
+
+    Returns the answer, and the headers to pass as `seen` with a call that depends on it. A restored or reverted log has other
+    entries at the same offsets, and refuses those headers.
+    """
+    headers = {"Content-Type": "application/json", **(seen or {})}
     if body is not None:
         headers["Idempotency-Key"] = str(uuid.uuid4())  # the same for each try, so the log stores the body once
-    if log_id:
-        headers["Log-Id"] = log_id  # a restored log has other entries at the same offsets, and refuses this id
     if bearer := token():
         headers["Authorization"] = f"Bearer {bearer}"
     data = None if body is None else json.dumps(body).encode()
@@ -47,7 +53,8 @@ def call(path: str, body: object = None, log_id: str = "") -> tuple[Any, str]:
         try:
             with urllib.request.urlopen(request, timeout=15, context=TLS) as answer:
                 if answer.status == 200:
-                    return json.load(answer), answer.headers["Log-Id"]
+                    named = {name: answer.headers[name] for name in ("Log-Id", "Log-Last-Entry") if name in answer.headers}
+                    return json.load(answer), max(named, seen or {}, key=reach)  # this node may lag behind
         except urllib.error.HTTPError as error:
             if error.code < 500 and error.code not in (404, 408, 429):  # a starting node answers 404
                 raise Refused(error.code, error.read().decode()) from None

@@ -6,26 +6,27 @@ import sys
 from log import Refused, call
 
 
-def balance(account: str) -> tuple[int, int, str]:
-    """Returns the sum of the account's entries, the offset behind them, and the id of the log."""
-    cents, end, log_id = 0, 0, ""
+def balance(account: str) -> tuple[int, int, dict[str, str]]:
+    """Returns the sum of the account's entries, the offset behind them, and the headers that name this history."""
+    cents, end = 0, 0
+    seen: dict[str, str] = {}
     while True:
-        page, log_id = call(f"streams/{account}?from={end}&level=linearizable", log_id=log_id)
+        page, seen = call(f"streams/{account}?from={end}&level=linearizable", seen=seen)
         if page.get("erased"):
             raise LookupError(f"{account} has erased entries, so its balance is unknown")
         cents += sum(json.loads(entry["message"])["cents"] for entry in page["entries"])
         end = page["next"]
         if not page["entries"]:
-            return cents, end, log_id
+            return cents, end, seen
 
 
 def withdraw(account: str, cents: int) -> bool:
     while True:
-        available, end, log_id = balance(account)
+        available, end, seen = balance(account)
         if available < cents:
             return False
         try:
-            call("append", {"stream": account, "data": {"cents": -cents}, "expect": {account: end}}, log_id)
+            call("append", {"stream": account, "data": {"cents": -cents}, "expect": {account: end}}, seen)
             return True
         except Refused as refusal:
             if refusal.status != 412:  # another writer was faster: decide again

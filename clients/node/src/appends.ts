@@ -6,6 +6,7 @@ import { OutcomeUnknownError, RefusedError, UnavailableError } from './errors.js
 import { FINAL_FOR_ALL_TRIES, judge, type Nodes, type Problem, Tries } from './nodes.js';
 import type { Appended } from './options.js';
 import { clearTimeout, now, setTimeout } from './time.js';
+import type { Witness } from './witness.js';
 
 /** The limits of one request. A longer append has a request of its own. */
 const REQUEST_APPENDS = 1_000;
@@ -69,6 +70,8 @@ export class AppendQueue {
   constructor(
     private readonly nodes: Nodes,
     private readonly warn?: (line: string) => void,
+    /** A log without its last entry refuses each append. */
+    private readonly witness?: Witness,
   ) {
     this.#tries = new Tries(nodes);
   }
@@ -214,7 +217,7 @@ export class AppendQueue {
     const restore = () => request.forEach((pending, i) => (pending.mayBeStored = before[i] === true));
     let answer;
     try {
-      answer = await this.#tries.next<Line[]>({ path: 'v1/appends', deadline: Infinity, body, lines: request.length, signal });
+      answer = await this.#tries.next<Line[]>({ path: 'v1/appends', deadline: Infinity, body, lines: request.length, lastEntry: this.witness?.lastEntry, signal });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       restore();

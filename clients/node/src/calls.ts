@@ -7,6 +7,7 @@ import { Nodes } from './nodes.js';
 import type { AppendOptions, Filter, LogOptions } from './options.js';
 import { now } from './time.js';
 import { textOf } from './values.js';
+import type { Witness } from './witness.js';
 
 export const PAGE_ENTRIES = 1_000;
 export const POLL_MS = 1_000;
@@ -25,7 +26,6 @@ interface Ends {
 
 export interface Page<T = unknown> extends Ends {
   entries: Entry<T>[];
-  logId: string;
 }
 
 export type Query = Record<string, string | number | readonly string[] | undefined>;
@@ -103,17 +103,19 @@ export class Calls {
   }
 
   /** Every read is linearizable, so that no node can answer from behind. */
-  async page<T>(streams: string | undefined, logId: string, query: Query, signal?: AbortSignal, deadline = this.deadline()): Promise<Page<T>> {
+  async page<T>(streams: string | undefined, witness: Witness, query: Query, signal?: AbortSignal, deadline = this.deadline()): Promise<Page<T>> {
     const given = Object.entries<Query[string]>({ level: 'linearizable', limit: PAGE_ENTRIES, ...query })
       .flatMap(([name, values]) => [values ?? []].flat().map((value): [string, string] => [name, String(value)]));
     const waitMs = Number(query.waitMs ?? 0);
     const answer = await this.nodes.call<Ends & { entries: Stored[] }>({
       path: pathOf(streams) + new URLSearchParams(given).toString(),
       deadline: deadline + waitMs,
-      logId,
+      logId: witness.logId,
+      lastEntry: witness.lastEntry,
       waitMs,
       signal,
     });
-    return { ...answer.body, logId: answer.logId, entries: answer.body.entries.map((stored) => new Entry<T>(answer.logId, stored)) };
+    witness.passed(answer.logId, answer.lastEntry);
+    return { ...answer.body, entries: answer.body.entries.map((stored) => new Entry<T>(answer.logId, stored)) };
   }
 }

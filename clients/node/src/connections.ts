@@ -21,6 +21,7 @@ export interface Response {
   status: number;
   reason: string;
   logId: string;
+  lastEntry: string;
   text: string;
 }
 
@@ -63,8 +64,8 @@ export class Connections {
         const parts: Buffer[] = [];
         response.on('error', fail).on('data', (part: Buffer) => parts.push(part) && timer.refresh());
         response.once('end', () => {
-          const { statusCode: status = 0, statusMessage = '', headers: { 'www-authenticate': challenge, 'log-id': logId = '' } } = response;
-          end({ status, reason: challenge ?? statusMessage, logId: String(logId), text: Buffer.concat(parts).toString() });
+          const { statusCode: status = 0, statusMessage = '', headers: { 'www-authenticate': challenge, 'log-id': logId = '', 'log-last-entry': lastEntry = '' } } = response;
+          end({ status, reason: challenge ?? statusMessage, logId: String(logId), lastEntry: String(lastEntry), text: Buffer.concat(parts).toString() });
         });
       });
       if (signal?.aborted) giveUp();

@@ -19,6 +19,7 @@ import { Warnings } from './nodes.js';
 import type { ConsumeOptions } from './options.js';
 import { type Changes, type Deletion, type Failing, HOLD, isRetrying, parse, type Position, pruned, recordsDone } from './position.js';
 import { clearInterval, now, pause, setInterval } from './time.js';
+import { Witness } from './witness.js';
 
 const PROGRESS_MS = 1_000;
 const REFRESH_MS = 3_600_000;
@@ -52,7 +53,7 @@ export class Consumer {
   readonly #queue: AppendQueue;
   #serial = 0;
 
-  #logId = '';
+  readonly #witness = new Witness();
   /** The position's stream has no known entry from this offset on. */
   #expected = 0;
   /** Absent before the first position in this log. */
@@ -100,7 +101,7 @@ export class Consumer {
     this.#signal = signal;
     this.#warnings = new Warnings(`Consumer ${name}`, calls.warn);
     this.#position = { streams, next: 0 };
-    this.#queue = new AppendQueue(calls.nodes);
+    this.#queue = new AppendQueue(calls.nodes, undefined, this.#witness);
   }
 
   async run(): Promise<void> {
@@ -140,11 +141,12 @@ export class Consumer {
     } catch (error) {
       if (error instanceof ConflictError || this.#isStopped()) return;
       if (error instanceof LogReplacedError) {
-        this.#warnings.say('starts over at the position in the new log: the log was restored');
-        [this.#logId, this.#stored, this.#unstored] = ['', undefined, undefined];
+        this.#warnings.say('starts over at the position in the new log: the log was restored or replaced');
+        this.#witness.forget();
+        [this.#stored, this.#unstored] = [undefined, undefined];
         return;
       }
-      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#logId !== '';
+      const isLateToken = error instanceof RefusedError && error.status === 401 && this.#witness.logId !== '';
       const mayPass = error instanceof UnavailableError || error instanceof OutcomeUnknownError || isLateToken;
       if (!mayPass || error instanceof HopelessError) throw error;
       this.#warnings.failing(error.message);
@@ -156,7 +158,7 @@ export class Consumer {
 
   async #page(streams: string, query: Query): Promise<Page> {
     const erasures = this.#hasErasures && streams === this.streams ? 'show' : undefined;
-    const page = await this.calls.page(streams, this.#logId, { ...query, erasures }, this.#signal, this.calls.deadline(REQUEST_MS));
+    const page = await this.calls.page(streams, this.#witness, { ...query, erasures }, this.#signal, this.calls.deadline(REQUEST_MS));
     if (!this.#position.waiting) this.#warnings.working();
     return page;
   }
@@ -164,7 +166,7 @@ export class Consumer {
   /** @returns the read of the position; nothing while a command is changing it */
   async #load(): Promise<Page | undefined> {
     const last = await this.#page(this.#own, { from: 'last' });
-    [this.#logId, this.#expected] = [last.logId, last.next];
+    this.#expected = last.next;
     let read: Position | Deletion;
     try {
       read = last.entries[0] ? parse(last.entries[0].offset, last.entries[0].message) : { deleted: true };
@@ -215,7 +217,7 @@ export class Consumer {
     if (position.failing && position.owner) await this.calls.nodes.tell(`v1/consumers/${this.name}/errors`, this.#errors);
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
     const sentAt = now();
-    const { offset, count } = await this.#queue.add(this.calls.encode(values, { expect: { [this.#own]: this.#expected }, timeoutMs }, this.#logId));
+    const { offset, count } = await this.#queue.add(this.calls.encode(values, { expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness.logId));
     [this.#expected, this.#sentAt] = [offset + count, sentAt];
     [this.#stored, this.#position, this.#hasProgress] = [position, { ...position }, false];
   }

@@ -6,6 +6,7 @@ import type { Entry } from './entry.js';
 import { ConflictError, ErasedError } from './errors.js';
 import type { Appended, DecideAllOptions } from './options.js';
 import { now, pause } from './time.js';
+import { Witness } from './witness.js';
 
 type Decided = Record<string, readonly unknown[] | null | undefined> | null | undefined;
 
@@ -16,7 +17,7 @@ export type DecisionOfAll<T> = (entries: Record<string, Entry<T>[]>) => Decided 
 export class Decider<T> {
   readonly #streams: Map<string, { entries: Entry<T>[]; next: number }>;
   readonly #deadline: number;
-  #logId = '';
+  readonly #witness = new Witness();
 
   constructor(
     private readonly calls: Calls,
@@ -42,7 +43,7 @@ export class Decider<T> {
       if (values.length === 0) return undefined;
       const expect = Object.fromEntries([...this.#streams.keys()].map((stream) => [stream, end]));
       try {
-        return await queue.add(this.calls.encode(Object.fromEntries(values), { expect, signal, timeoutMs: this.#deadline - now() }, this.#logId));
+        return await queue.add(this.calls.encode(Object.fromEntries(values), { expect, signal, timeoutMs: this.#deadline - now() }, this.#witness.logId));
       } catch (error) {
         if (!(error instanceof ConflictError)) throw error;
         await pause(Math.random() * Math.min(200, 5 * conflicts), signal);
@@ -56,13 +57,13 @@ export class Decider<T> {
     let end: number | undefined;
     for (const [stream, known] of this.#streams) {
       while (end === undefined || known.next < end) {
-        const page = await this.calls.page<T>(stream, this.#logId, { from: known.next }, this.options.signal, this.#deadline);
+        const page = await this.calls.page<T>(stream, this.#witness, { from: known.next }, this.options.signal, this.#deadline);
         if (page.erased && !this.options.acceptErased) {
           throw new ErasedError(`${stream} has erased entries, so its state is unknown; acceptErased decides without them`, 'erased');
         }
         const until: number = (end ??= page.committed);
         known.entries.push(...page.entries.filter(({ offset }) => offset < until));
-        [known.next, this.#logId] = [Math.max(known.next, Math.min(page.next, until)), page.logId];
+        known.next = Math.max(known.next, Math.min(page.next, until));
       }
     }
     return end ?? 0;

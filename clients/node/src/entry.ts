@@ -4,6 +4,7 @@ import { ErasedError } from './errors.js';
 /** An entry as a node sends it. */
 export interface Stored {
   offset: number;
+  epoch?: number;
   timestamp: number;
   message: string;
   stream?: string;
@@ -24,6 +25,7 @@ export class Entry<T = unknown> {
   readonly erased: boolean;
   /** The `data` of an erasure is `{ streams, before }`, with a name or a prefix, or `{ offset }`. */
   readonly erasure: boolean;
+  readonly #epoch: number;
   readonly #message: string;
 
   constructor(
@@ -36,6 +38,7 @@ export class Entry<T = unknown> {
     this.by = stored.by ?? '';
     this.erased = stored.erased ?? false;
     this.erasure = stored.erasure ?? false;
+    this.#epoch = stored.epoch ?? 0;
     this.#message = stored.message;
   }
 
@@ -60,6 +63,16 @@ export class Entry<T = unknown> {
     return `${this.logId}:${this.offset}`;
   }
 
+  /** 0 for the copy of a trimmed entry. */
+  get epoch(): number {
+    return this.#epoch;
+  }
+
+  /** The offset and the epoch, as the `lastEntry` of a later read. Empty without an epoch. */
+  get position(): string {
+    return this.epoch ? `${this.offset}@${this.epoch}` : '';
+  }
+
   toJSON(): object {
     return { ...this, message: this.#message };
   }
@@ -78,6 +91,6 @@ export class Delivery<T = unknown> extends Entry<T> {
     /** Counts from 1. */
     readonly attempt: number,
   ) {
-    super(entry.logId, { ...entry, message: entry.message });
+    super(entry.logId, { ...entry, epoch: entry.epoch, message: entry.message });
   }
 }

@@ -22,7 +22,7 @@ export class ConflictError extends RefusedError {
   override name = 'ConflictError';
 }
 
-/** The log was restored or replaced, so earlier offsets may mean other entries. */
+/** The log was restored, reverted or replaced, so earlier offsets may mean other entries. */
 export class LogReplacedError extends RefusedError {
   override name = 'LogReplacedError';
 }

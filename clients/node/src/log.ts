@@ -21,6 +21,7 @@ import type {
   StreamInfo,
 } from './options.js';
 import { pause } from './time.js';
+import { Witness } from './witness.js';
 
 type Decision = readonly unknown[] | null | undefined;
 
@@ -70,33 +71,35 @@ export class Log {
    * Throws a `TrimmedError` if entries from the start on are trimmed. An erased entry keeps its place, and its `data` throws.
    */
   async *read<T = unknown>(streams?: string, options: ReadOptions = {}): AsyncGenerator<Entry<T>, void> {
-    let page = await this.#firstPage<T>(streams, options);
+    const witness = new Witness(options.logId, options.lastEntry);
+    let page = await this.#firstPage<T>(streams, witness, options);
     const end = page.committed; // or writers could keep the read from ending
     yield* page.entries;
     for (let from = -1; from < page.next && page.next < end; ) {
       from = page.next;
-      page = await this.#calls.page(streams, page.logId, { from, until: options.until?.toISOString(), ...shown(options) }, options.signal);
+      page = await this.#calls.page(streams, witness, { from, until: options.until?.toISOString(), ...shown(options) }, options.signal);
       yield* page.entries;
     }
   }
 
-  #firstPage<T>(streams: string | undefined, options: ReadOptions): Promise<Page<T>> {
-    const { start = 0, since, until, logId = '', signal } = options;
+  #firstPage<T>(streams: string | undefined, witness: Witness, options: ReadOptions): Promise<Page<T>> {
+    const { start = 0, since, until, signal } = options;
     const from = start === 'oldest' ? undefined : start;
-    return this.#calls.page(streams, logId, { from, since: since?.toISOString(), until: until?.toISOString(), ...shown(options) }, signal);
+    return this.#calls.page(streams, witness, { from, since: since?.toISOString(), until: until?.toISOString(), ...shown(options) }, signal);
   }
 
   /** Yields entries, the newest first. */
   async *readNewest<T = unknown>(streams?: string, options: NewestOptions = {}): AsyncGenerator<Entry<T>, void> {
     const { limit = Infinity, start, until, signal } = options;
-    for (let left = limit, from = start === 'oldest' ? undefined : start, logId = ''; left > 0; ) {
+    const witness = new Witness();
+    for (let left = limit, from = start === 'oldest' ? undefined : start; left > 0; ) {
       const query = { order: 'newest', from, until: until?.toISOString(), limit: Math.min(left, PAGE_ENTRIES), erased: 'show', ...selected(options) };
-      const page: Page<T> = await this.#calls.page(streams, logId, query, signal);
+      const page: Page<T> = await this.#calls.page(streams, witness, query, signal);
       yield* page.entries;
       left -= page.entries.length;
       if (page.trimmed && left > 0 && start !== 'oldest') throw new TrimmedError(`The entries before offset ${page.start} are trimmed`, page.start);
       if (!page.more) return;
-      ({ next: from, logId } = page);
+      from = page.next;
     }
   }
 
@@ -104,13 +107,14 @@ export class Log {
   async *follow<T = unknown>(streams?: string, options: FollowOptions = {}): AsyncGenerator<Entry<T>, void> {
     const warnings = new Warnings(`The follower of ${streams ?? 'the log'}`, this.#calls.warn);
     const isStopped = () => options.signal?.aborted || this.#calls.nodes.isClosed;
+    const witness = new Witness(options.logId, options.lastEntry);
     let page: Page<T> | undefined;
     let end: number | undefined;
     while (!isStopped()) {
       try {
         page = await (page
-          ? this.#calls.page<T>(streams, page.logId, { from: page.next, waitMs: POLL_MS, ...shown(options) }, options.signal, this.#calls.deadline(10_000))
-          : this.#firstPage<T>(streams, options));
+          ? this.#calls.page<T>(streams, witness, { from: page.next, waitMs: POLL_MS, ...shown(options) }, options.signal, this.#calls.deadline(10_000))
+          : this.#firstPage<T>(streams, witness, options));
       } catch (error) {
         if (isStopped()) return;
         // Only the first page has a deadline, so that a wrong URL is noticed.

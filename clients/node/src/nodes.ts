@@ -33,6 +33,7 @@ export interface Request {
   /** The number of appends in the body. The answer is then an array with as many outcomes. */
   lines?: number;
   logId?: string;
+  lastEntry?: string;
   /** The time for which the node may hold a read. */
   waitMs?: number;
   signal?: AbortSignal;
@@ -41,6 +42,7 @@ export interface Request {
 export interface Answer<B> {
   body: B;
   logId: string;
+  lastEntry: string;
 }
 
 export interface Problem {
@@ -152,7 +154,7 @@ export class Nodes {
   }
 
   /** One try. @param limitMs the longest silence */
-  async send<B>(url: string, { path, body, lines, logId, signal }: Request, limitMs: number): Promise<Answer<B> | Failure> {
+  async send<B>(url: string, { path, body, lines, logId, lastEntry, signal }: Request, limitMs: number): Promise<Answer<B> | Failure> {
     let token: string;
     try {
       token = await this.#presentToken(limitMs);
@@ -163,6 +165,7 @@ export class Nodes {
     const headers = {
       ...(token && { Authorization: `Bearer ${token}` }),
       ...(logId && { 'Log-Id': logId }),
+      ...(lastEntry && { 'Log-Last-Entry': lastEntry }),
       ...(body !== undefined && { 'Content-Type': lines ? 'application/x-ndjson' : 'application/json' }),
     };
     const response = await this.#connections.exchange(`${url}/api/${path}`, headers, body, limitMs, signal);
@@ -253,14 +256,14 @@ function parsed(text: string): object | undefined {
   }
 }
 
-function read<B>(url: string, { status, reason, logId, text }: Response, lines?: number): Answer<B> | Failure {
+function read<B>(url: string, { status, reason, logId, lastEntry, text }: Response, lines?: number): Answer<B> | Failure {
   const json = parsed(status === 200 && lines ? `[${text.trim().replaceAll('\n', ',')}]` : text);
   const problem: Problem = json ?? {};
   // A starting node answers like that, too.
   if (status === 404 && !problem.type) return { why: '404; the node is starting, or the URL is wrong', isHopeless: new URL(url).pathname !== '/' };
   if (status !== 200) return judge(status, problem, reason);
   const outcomes = Array.isArray(json) ? json.filter((line) => line?.offset !== undefined || line?.status !== undefined).length : undefined;
-  return json && outcomes === lines ? { body: json as B, logId } : { why: 'its answer is not that of a node', mayBeStored: true };
+  return json && outcomes === lines ? { body: json as B, logId, lastEntry } : { why: 'its answer is not that of a node', mayBeStored: true };
 }
 
 /** Throws if the answer is final. */

@@ -85,6 +85,8 @@ export interface FollowOptions extends Filter {
   since?: Date;
   /** To continue after an entry, pass its `offset + 1` as `start`, and its `logId`. */
   logId?: string;
+  /** The `position` of that entry. A log that has lost the entry then refuses the read. */
+  lastEntry?: string;
   /** The erasures that select these streams come in order with the entries. */
   erasures?: boolean;
   /** Called once the loop has handled what the log had at the start, and after each later page. The loop has everything below `end`. */

@@ -58,8 +58,9 @@ class Pending:
 class AppendQueue:
     """One request is under way at a time, so the log gets the appends in their order. Not thread-safe."""
 
-    def __init__(self, nodes: Nodes) -> None:
+    def __init__(self, nodes: Nodes, last_entry: str = "") -> None:
         self._nodes = nodes
+        self._last_entry = last_entry  # a log without this entry refuses each append
         self._waiting: deque[Pending] = deque()  # also those that have an outcome, until they reach the front
         self._tries = Tries(nodes)
         self._request_appends = REQUEST_APPENDS
@@ -157,7 +158,7 @@ class AppendQueue:
                 append.may_be_stored = may_be_stored
 
         try:
-            answer = yield from tries.next("v1/appends", deadline, body=body, lines=len(request))
+            answer = yield from tries.next("v1/appends", deadline, body=body, last_entry=self._last_entry, lines=len(request))
         except RefusedError as refusal:
             stored_nothing()
             if len(request) > 1 and refusal.status in (400, 413):  # one line may be the cause, or a lower limit of the log
@@ -203,9 +204,9 @@ class AppendQueue:
         return None
 
 
-def append_alone(nodes: Nodes, append: Pending) -> Steps[Appended]:
+def append_alone(nodes: Nodes, append: Pending, last_entry: str = "") -> Steps[Appended]:
     """For an append that must not wait behind others, such as the renewal of a lease."""
-    queue = AppendQueue(nodes)
+    queue = AppendQueue(nodes, last_entry)
     queue.add(append)
     while append.outcome is None:
         if queue.seconds_left(append) > 0:

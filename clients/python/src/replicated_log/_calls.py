@@ -14,6 +14,7 @@ from ._nodes import HopelessError, Nodes, Warnings
 from ._steps import Call, Emit, Pause, Steps
 from ._types import Entry, Erased, RefusedError, StreamInfo, TrimmedError, UnavailableError
 from ._values import ToJson, messages_of, text_of
+from ._witness import Witness
 
 Start: TypeAlias = int | Literal["oldest", "end"]
 WriteConcern: TypeAlias = int | Literal["majority", "all"]
@@ -33,7 +34,6 @@ _NAME = r"[A-Za-z0-9_.~:-]"
 class Page:
     entries: list[Entry]
     next: int
-    log_id: str
     body: dict[str, Any]
 
 
@@ -135,7 +135,7 @@ class Calls:
     def page(
         self,
         streams: str | None,
-        log_id: str,
+        witness: Witness,
         query: Query,
         deadline: float | None = None,
         is_stopped: Callable[[], bool] = bool,
@@ -146,31 +146,32 @@ class Calls:
         answer = yield from self.nodes.call(
             path_of(streams) + urlencode({"level": "linearizable", "limit": PAGE_ENTRIES, **given}, doseq=True),
             (self.deadline() if deadline is None else deadline) + wait,
-            log_id=log_id,
+            log_id=witness.log_id,
+            last_entry=witness.last_entry,
             wait=wait,
             is_stopped=is_stopped,
         )
-        log_id = answer.log_id
+        witness.passed(answer.log_id, answer.last_entry)
         entries = [
             Entry(
-                log_id, e["offset"], e["timestamp"], e.get("stream", ""), e.get("by", ""), "erased" in e, e["message"],
-                erasure="erasure" in e,
+                answer.log_id, e["offset"], e["timestamp"], e.get("stream", ""), e.get("by", ""), "erased" in e, e["message"],
+                erasure="erasure" in e, epoch=e.get("epoch", 0),
             )
             for e in answer.body.pop("entries")
         ]
-        return Page(entries, answer.body["next"], log_id, answer.body)
+        return Page(entries, answer.body["next"], answer.body)
 
     def read(
-        self, streams: str | None, selected: Query, start: Start, since: datetime | None, until: datetime | None, log_id: str
+        self, streams: str | None, selected: Query, start: Start, since: datetime | None, until: datetime | None, witness: Witness
     ) -> Steps[None]:
         """Ends where the log ended at the first page, so that writers cannot keep the read from ending."""
         query: Query = {**selected, "until": _time(until), "erased": "show"}
-        page = yield from self.page(streams, log_id, {**query, **_beginning(start, since)})
+        page = yield from self.page(streams, witness, {**query, **_beginning(start, since)})
         end = page.body["committed"]
         yield Emit(page.entries)
         while page.next < end:
             before = page.next
-            page = yield from self.page(streams, page.log_id, {**query, "from": before})
+            page = yield from self.page(streams, witness, {**query, "from": before})
             if page.next <= before:
                 return
             yield Emit(page.entries)
@@ -187,16 +188,16 @@ class Calls:
         start = None if accepts_trim else start
         query: Query = {**selected, "order": "newest", "until": _time(until), "erased": "show"}
         left = float("inf") if limit is None else limit
-        log_id = ""
+        witness = Witness()
         while left > 0:
-            page = yield from self.page(streams, log_id, {**query, "from": start, "limit": min(left, PAGE_ENTRIES)})
+            page = yield from self.page(streams, witness, {**query, "from": start, "limit": min(left, PAGE_ENTRIES)})
             yield Emit(page.entries)
             left -= len(page.entries)
             if page.body.get("trimmed") and left > 0 and not accepts_trim:
                 raise TrimmedError(f"The entries before offset {page.body['start']} are trimmed", page.body["start"])
             if not page.body["more"]:
                 return
-            start, log_id = page.next, page.log_id
+            start = page.next
 
     def follow(
         self,
@@ -204,14 +205,14 @@ class Calls:
         selected: Query,
         start: Start,
         since: datetime | None,
-        log_id: str,
+        witness: Witness,
         erasures: bool,
         caught_up: Callable[[int], object] | None,
         is_stopped: Callable[[], bool],
     ) -> Steps[None]:
         """Only the first page has a deadline, so that a wrong URL is noticed."""
         shown: Query = {**selected, "erased": "show", "erasures": "show" if erasures else None}
-        page = yield from self.page(streams, log_id, {**shown, **_beginning(start, since)})
+        page = yield from self.page(streams, witness, {**shown, **_beginning(start, since)})
         end = page.body["committed"]
         warnings = Warnings(f"The follower of {streams or 'the log'}")
         while True:
@@ -219,14 +220,14 @@ class Calls:
             if caught_up is not None and page.next >= end:
                 yield Call(caught_up, page.next)
             query: Query = {**shown, "from": page.next, "waitMs": POLL_MS}
-            page = yield from self._poll(streams, page.log_id, query, warnings, is_stopped)
+            page = yield from self._poll(streams, witness, query, warnings, is_stopped)
 
     def _poll(
-        self, streams: str | None, log_id: str, query: Query, warnings: Warnings, is_stopped: Callable[[], bool]
+        self, streams: str | None, witness: Witness, query: Query, warnings: Warnings, is_stopped: Callable[[], bool]
     ) -> Steps[Page]:
         while True:
             try:
-                page = yield from self.page(streams, log_id, query, self.deadline(10), is_stopped)
+                page = yield from self.page(streams, witness, query, self.deadline(10), is_stopped)
                 warnings.working()
                 return page
             except HopelessError:

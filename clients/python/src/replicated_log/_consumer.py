@@ -29,6 +29,7 @@ from ._types import (
     UnavailableError,
 )
 from ._values import text_of
+from ._witness import Witness
 
 PROGRESS_SECONDS = 1
 REFRESH_SECONDS = 3_600
@@ -92,7 +93,7 @@ class Consumer:
         self._warnings = Warnings(f"Consumer {name}")
         self._serial = 0
 
-        self._log_id = ""
+        self._witness = Witness()
         self._expected = 0  # the position's stream has no known entry from this offset on
         self._stored: dict[str, Any] = {}  # empty before the first position in this log
         self._position: dict[str, Any] = {}  # the next one to store
@@ -144,12 +145,13 @@ class Consumer:
         except ConflictError:
             pass
         except LogReplacedError:
-            LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored", self._name)
-            self._log_id, self._stored, self._position, self._unstored = "", {}, {}, (0, range(0))
+            LOGGER.warning("Consumer %s starts over at the position in the new log: the log was restored or replaced", self._name)
+            self._witness, self._stored, self._position, self._unstored = Witness(), {}, {}, (0, range(0))
         except HopelessError:
             raise
         except (UnavailableError, OutcomeUnknownError, RefusedError) as error:
-            if isinstance(error, RefusedError) and not (error.status == 401 and self._log_id):  # a token may be renewed late
+            # A token may be renewed late.
+            if isinstance(error, RefusedError) and not (error.status == 401 and self._witness.log_id):
                 raise
             self._warnings.failing(error)
             yield Pause(1)
@@ -159,7 +161,7 @@ class Consumer:
     def _page(self, streams: str, query: dict[str, object]) -> Steps[Page]:
         if self._options.erasures and streams == self._streams:
             query = {**query, "erasures": "show"}
-        page = yield from self._calls.page(streams, self._log_id, query, self._calls.deadline(REQUEST_SECONDS), self._is_stopped)
+        page = yield from self._calls.page(streams, self._witness, query, self._calls.deadline(REQUEST_SECONDS), self._is_stopped)
         if "waiting" not in self._position:
             self._warnings.working()
         return page
@@ -167,7 +169,7 @@ class Consumer:
     def _load(self) -> Steps[Page | None]:
         """Returns the read of the position, or None while a command is changing it."""
         last = yield from self._page(self._own, {"from": "last"})
-        self._log_id, self._expected = last.log_id, last.next
+        self._expected = last.next
         try:
             found = parse(last.entries[0].offset, last.entries[0].message) if last.entries else {"deleted": True}
         except ValueError as error:
@@ -186,7 +188,8 @@ class Consumer:
 
         # A copy of this instance's own position is no reason to repeat the entries behind it. Neither is a take-over:
         # instances whose handler outlasts the lease would pass that entry to each other for ever.
-        is_same = found.get("owner") == self._self and found.get("generation") == self._position.get("generation")
+        is_own = bool(self._position) and found.get("owner") == self._self
+        is_same = is_own and found.get("generation") == self._position.get("generation")
         if self._stored.get("owner") == self._self:
             self._unstored = (self._position.get("generation", 0), range(self._stored["next"], self._position["next"]))
         generation, handled = self._unstored
@@ -224,8 +227,8 @@ class Consumer:
             yield from self._calls.nodes.tell(f"v1/consumers/{self._name}/errors", text_of(self._errors).encode())
         values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
         sent = time.monotonic()
-        append = self._calls.pending(values, seconds, expect={self._own: self._expected}, log_id=self._log_id)
-        stored = yield from append_alone(self._calls.nodes, append)
+        append = self._calls.pending(values, seconds, expect={self._own: self._expected}, log_id=self._witness.log_id)
+        stored = yield from append_alone(self._calls.nodes, append, self._witness.last_entry)
         self._expected, self._sent = stored.offset + stored.count, sent
         self._stored, self._position, self._has_progress = position, dict(position), False
 
@@ -441,7 +444,7 @@ class Consumer:
     def _deliver(self, entry: Entry, generation: int, attempt: int) -> Steps[Exception | None]:
         delivery = Delivery(
             entry.log_id, entry.offset, entry.timestamp, entry.stream, entry.by, False, entry.message, generation, attempt,
-            erasure=entry.erasure,
+            erasure=entry.erasure, epoch=entry.epoch,
         )
         self._call = (entry.offset, time.monotonic())
         try:

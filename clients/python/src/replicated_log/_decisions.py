@@ -8,6 +8,7 @@ from typing import Any
 from ._calls import Calls, require_stream
 from ._steps import Call, Enqueue, Pause, Steps
 from ._types import Appended, ConflictError, Entry, ErasedError
+from ._witness import Witness
 
 
 class Decision:
@@ -23,7 +24,7 @@ class Decision:
         self._deadline = calls.deadline(timeout)
         self._entries: dict[str, list[Entry]] = {require_stream(stream): [] for stream in streams}
         self._next = {stream: start.get(stream, 0) for stream in streams}  # from 0, a node refuses a trimmed stream
-        self._log_id = ""
+        self._witness = Witness()
 
     def of_one(self, decision: Callable[[list[Entry]], Any]) -> Steps[Appended | None]:
         [stream] = self._entries
@@ -46,7 +47,7 @@ class Decision:
                 return None
             expect, left = dict.fromkeys(self._entries, end), self._deadline - time.monotonic()
             try:
-                stored: Appended = yield Enqueue(self._calls.pending(messages, left, expect=expect, log_id=self._log_id))
+                stored: Appended = yield Enqueue(self._calls.pending(messages, left, expect=expect, log_id=self._witness.log_id))
                 return stored
             except ConflictError:
                 conflicts += 1
@@ -59,11 +60,11 @@ class Decision:
         end = None
         for stream, entries in self._entries.items():
             while end is None or self._next[stream] < end:
-                page = yield from self._calls.page(stream, self._log_id, {"from": self._next[stream]}, self._deadline)
+                page = yield from self._calls.page(stream, self._witness, {"from": self._next[stream]}, self._deadline)
                 if page.body.get("erased") and not self._accept_erased:
                     why = f"{stream} has erased entries, so its state is unknown; `accept_erased` decides without them"
                     raise ErasedError(why, type="erased")
                 end = page.body["committed"] if end is None else end
                 entries.extend(entry for entry in page.entries if entry.offset < end)
-                self._next[stream], self._log_id = max(self._next[stream], min(page.next, end)), page.log_id
+                self._next[stream] = max(self._next[stream], min(page.next, end))
         return end or 0

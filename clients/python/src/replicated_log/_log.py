@@ -18,6 +18,7 @@ from ._steps import Emit, Steps, Stopped
 from ._threads import Threads
 from ._types import Appended, Delivery, Entry, Erased, StreamInfo
 from ._values import ToJson
+from ._witness import Witness
 
 
 class Log:
@@ -93,6 +94,7 @@ class Log:
         since: datetime | None = None,
         until: datetime | None = None,
         log_id: str = "",
+        last_entry: str = "",
         where: Where | None = None,
         contains: str | Sequence[str] | None = None,
         by: str | None = None,
@@ -101,13 +103,14 @@ class Log:
         """Yields the entries of a stream, of a prefix like "order-*", or of the whole log, up to the present end.
 
         Raises TrimmedError if entries from `start` on are trimmed; "oldest" accepts that. To continue later, pass the last
-        entry's `offset + 1` and its `log_id`. An erased entry keeps its place, and its `data` raises ErasedError.
+        entry's `offset + 1`, its `log_id`, and its `position` as `last_entry`.
+        An erased entry keeps its place, and its `data` raises ErasedError.
 
         The node can select entries: by values in their JSON, as in `where={"customer.id": 17}`, by texts that they contain, or
         by their writer. Such a filter leaves erased entries out.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        return self._items(self._calls.read(streams, selected, start, since, until, log_id))
+        return self._items(self._calls.read(streams, selected, start, since, until, Witness(log_id, last_entry)))
 
     def read_newest(
         self,
@@ -135,6 +138,7 @@ class Log:
         start: Start = 0,
         since: datetime | None = None,
         log_id: str = "",
+        last_entry: str = "",
         erasures: bool = False,
         where: Where | None = None,
         contains: str | Sequence[str] | None = None,
@@ -150,7 +154,8 @@ class Log:
         everything.
         """
         selected = filter_of(where, contains, by, ignore_case)
-        steps = self._calls.follow(streams, selected, start, since, log_id, erasures, caught_up, self._is_stopped(stop))
+        witness = Witness(log_id, last_entry)
+        steps = self._calls.follow(streams, selected, start, since, witness, erasures, caught_up, self._is_stopped(stop))
         return self._items(steps, self._is_stopped(stop))
 
     def decide(

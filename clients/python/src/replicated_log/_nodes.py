@@ -53,6 +53,7 @@ class HopelessError(UnavailableError):
 class Answer:
     body: dict[str, Any]
     log_id: str
+    last_entry: str
 
 
 @dataclass(slots=True)
@@ -105,6 +106,7 @@ class Nodes:
         *,
         body: bytes | None = None,
         log_id: str = "",
+        last_entry: str = "",
         wait: float = 0,
         is_stopped: Callable[[], bool] = bool,
     ) -> Steps[Answer]:
@@ -125,7 +127,7 @@ class Nodes:
             if end_turn is None:
                 raise UnavailableError(f"The client has too many reads at once; {tries.why()}")
             try:
-                result = yield from tries.next(path, deadline, body=body, log_id=log_id, wait=wait)
+                result = yield from tries.next(path, deadline, body=body, log_id=log_id, last_entry=last_entry, wait=wait)
             except RefusedError as refusal:
                 if may_be_made and refusal.status not in FINAL_FOR_ALL_TRIES:
                     raise OutcomeUnknownError(f"The change may be made, and its repeat is refused. {refusal}") from None
@@ -155,7 +157,7 @@ class Nodes:
         return True
 
     def send(
-        self, url: str, path: str, limit: float, body: bytes | None = None, log_id: str = "", lines: int = 0
+        self, url: str, path: str, limit: float, body: bytes | None = None, log_id: str = "", lines: int = 0, last_entry: str = ""
     ) -> Steps[Answer | Failure]:
         """One try. `limit` is the longest silence. A body of `lines` appends is answered by as many lines."""
         try:
@@ -163,7 +165,8 @@ class Nodes:
         except Exception as error:  # the file is being renewed, or the issuer is down
             return Failure(f"cannot use the token{'' if self._token_file is None else ' file'}: {error}")
         kind = "" if body is None else "application/x-ndjson" if lines else "application/json"
-        headers = {"Authorization": token and f"Bearer {token}", "Log-Id": log_id, "Content-Type": kind}
+        bearer = token and f"Bearer {token}"
+        headers = {"Authorization": bearer, "Log-Id": log_id, "Log-Last-Entry": last_entry, "Content-Type": kind}
         request = httpx.Request(
             "GET" if body is None else "POST",
             f"{url}/api/{path}",
@@ -198,12 +201,20 @@ class Tries:
         self._due = float("-inf")
 
     def next(
-        self, path: str, deadline: float, *, body: bytes | None = None, log_id: str = "", wait: float = 0, lines: int = 0
+        self,
+        path: str,
+        deadline: float,
+        *,
+        body: bytes | None = None,
+        log_id: str = "",
+        last_entry: str = "",
+        wait: float = 0,
+        lines: int = 0,
     ) -> Steps[Answer | Failure]:
         urls = self._nodes.urls
         self._node = self._nodes.current % len(urls)
         limit = min(deadline - time.monotonic(), wait + ANSWER_SECONDS + len(body or b"") / SLOWEST_BYTES_PER_SECOND)
-        result = yield from self._nodes.send(urls[self._node], path, limit, body, log_id, lines)
+        result = yield from self._nodes.send(urls[self._node], path, limit, body, log_id, lines, last_entry)
         if isinstance(result, Failure):
             # A last, short try would hide the cause.
             self.failed(result if limit >= 1 else self._failures.get(urls[self._node], result))
@@ -268,7 +279,7 @@ def _read(url: str, response: httpx.Response, lines: int) -> Answer | Failure:
     outcomes = [line for line in body.get("lines", ()) if isinstance(line, dict) and ("offset" in line or "status" in line)]
     if not body or len(outcomes) != lines:
         return Failure("its answer is not that of a node", True)
-    return Answer(body, response.headers.get("Log-Id", ""))
+    return Answer(body, response.headers.get("Log-Id", ""), response.headers.get("Log-Last-Entry", ""))
 
 
 def judge(status: int, body: Mapping[str, Any], reason: str = "") -> Failure:

@@ -26,7 +26,7 @@ class ConflictError(RefusedError):
 
 
 class LogReplacedError(RefusedError):
-    """The log was restored or replaced, so earlier offsets may mean other entries."""
+    """The log was restored, reverted or replaced, so earlier offsets may mean other entries."""
 
 
 class TrimmedError(RefusedError):
@@ -102,6 +102,7 @@ class Entry:
     erased: bool
     _message: str = field(repr=False)
     erasure: bool = field(default=False, kw_only=True)
+    epoch: int = field(default=0, kw_only=True, compare=False, repr=False)
 
     @property
     def message(self) -> str:
@@ -122,6 +123,11 @@ class Entry:
     @property
     def time(self) -> datetime:
         return _EPOCH + timedelta(milliseconds=self.timestamp)
+
+    @property
+    def position(self) -> str:
+        """The offset and the epoch, as the `last_entry` of a later read. Empty for the copy of a trimmed entry."""
+        return f"{self.offset}@{self.epoch}" if self.epoch else ""
 
     @property
     def id(self) -> str:
