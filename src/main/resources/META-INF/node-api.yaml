@@ -268,6 +268,7 @@ components:
           description: The end of its log
           examples: [4]
         members: { $ref: "#/components/schemas/Members" }
+        known: { $ref: "#/components/schemas/Holdings" }
 
     Epoch:
       type: object
@@ -380,26 +381,28 @@ components:
         complete:
           type: boolean
           description: Whether this node is sure to hold everything that it has ever acknowledged
-        known:
+        known: { $ref: "#/components/schemas/Holdings" }
+
+    Holdings:
+      type: object
+      description: The acknowledged offsets that the primary has last sent to this node; absent until a primary has called
+      required: [logId, epoch, start, ends]
+      properties:
+        logId:
+          type: string
+          format: uuid
+          description: The log of that primary's epoch
+        epoch:
+          type: integer
+          format: int64
+          description: The number of that epoch
+        start:
+          type: integer
+          format: int64
+          description: Where that epoch began
+        ends:
           type: object
-          description: What the secondaries had acknowledged, as the primary has last told this node; absent until one has called
-          required: [logId, epoch, start, ends]
-          properties:
-            logId:
-              type: string
-              format: uuid
-              description: The log of that primary's epoch
-            epoch:
-              type: integer
-              format: int64
-              description: The number of that epoch
-            start:
-              type: integer
-              format: int64
-              description: Where that epoch began
-            ends:
-              type: object
-              description: By node id, the offset below which that node had acknowledged everything
-              additionalProperties:
-                type: integer
-                format: int64
+          description: By node id, the offset below which that node had acknowledged everything
+          additionalProperties:
+            type: integer
+            format: int64

@@ -43,6 +43,7 @@ paths:
             (412). A weak tag, which some proxies make of it, counts as well
           schema: { type: string }
           example: '"42"'
+        - $ref: "#/components/parameters/Log-Last-Entry"
       requestBody:
         required: true
         content:
@@ -93,6 +94,8 @@ paths:
         Each line, or each value of an array, is the JSON of one append, with the optional members key, since, expectEnd and logId in place of the headers
         Idempotency-Key, Idempotency-Since, If-Match and Log-Id. The appends are applied in order; at most 1,000, with 10,000
         messages in all. A malformed request stores nothing.
+      parameters:
+        - $ref: "#/components/parameters/Log-Last-Entry"
       requestBody:
         required: true
         content:
@@ -125,6 +128,7 @@ paths:
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
         "408": { $ref: "#/components/responses/problem" }
+        "409": { $ref: "#/components/responses/problem" }
         "413": { $ref: "#/components/responses/problem" }
         "415": { $ref: "#/components/responses/problem" }
         "429": { $ref: "#/components/responses/problem" }
@@ -280,11 +284,13 @@ paths:
         - $ref: "#/components/parameters/messagesLimit"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The messages, streamed
           headers:
             Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Last-Entry: { $ref: "#/components/headers/lastEntry" }
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Messages" }
@@ -361,12 +367,14 @@ paths:
         - $ref: "#/components/parameters/field"
         - $ref: "#/components/parameters/zone"
         - $ref: "#/components/parameters/decimal"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The entries
           headers:
             Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Last-Entry: { $ref: "#/components/headers/lastEntry" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
           content:
@@ -456,12 +464,14 @@ paths:
         - $ref: "#/components/parameters/prefix"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The end offset at that level
           headers:
             Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Last-Entry: { $ref: "#/components/headers/lastEntry" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
@@ -528,6 +538,7 @@ paths:
           schema: { type: integer, format: int32, minimum: 1, default: 1000 }
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The streams
@@ -573,6 +584,7 @@ paths:
           description: "*: the messages are stored only if the stream is empty (else 412)"
           schema: { type: string }
           example: "*"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       requestBody:
         required: true
         content:
@@ -644,12 +656,14 @@ paths:
         - $ref: "#/components/parameters/field"
         - $ref: "#/components/parameters/zone"
         - $ref: "#/components/parameters/decimal"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The entries
           headers:
             Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Last-Entry: { $ref: "#/components/headers/lastEntry" }
             Log-Trimmed: { $ref: "#/components/headers/trimmed" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
@@ -714,12 +728,14 @@ paths:
         - $ref: "#/components/parameters/erasures"
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: The ETag has the offset for If-Match
           headers:
             Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
+            Log-Last-Entry: { $ref: "#/components/headers/lastEntry" }
             ETag: { $ref: "#/components/headers/tag" }
             Log-End: { $ref: "#/components/headers/end" }
             Log-Start: { $ref: "#/components/headers/start" }
@@ -1300,6 +1316,7 @@ paths:
           schema: { type: string, enum: [linearizable, committed], default: linearizable }
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
+        - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
           description: A part of a backup
@@ -1397,6 +1414,13 @@ components:
       in: header
       description: The Log-Id of an earlier answer. If the log was restored or replaced since, the request is refused (409)
       schema: { type: string, format: uuid }
+    Log-Last-Entry:
+      name: Log-Last-Entry
+      in: header
+      description: >-
+        The furthest Log-Last-Entry of the earlier answers, or start. If the log has lost that entry, as after a revert of disks, the request
+        is refused (409). Server-sent events instead send a cut to offset 0; their event position has the next value in lastEntry
+      schema: { type: string }
     logId:
       name: logId
       in: query
@@ -1565,6 +1589,9 @@ components:
       schema: { type: string, enum: [committed, linearizable], default: committed }
 
   headers:
+    lastEntry:
+      description: The offset and the epoch of the last committed entry that a read forwards passes, such as 17@1798700000000; absent for none
+      schema: { type: string }
     logId:
       description: The id of the log, which changes with a restore; absent while the node does not know it
       schema: { type: string, format: uuid }
@@ -2368,6 +2395,7 @@ components:
           type: array
           items: { type: string }
           description: "The kinds of rules in which the node differs from the primary: protect, expire, retention, keep, create-log, revoked, keys. Absent for none"
+        diverged: { type: boolean, description: Present if the node keeps committed entries that the primary lacks }
 
     Secondary:
       type: object
@@ -2606,6 +2634,7 @@ components:
           properties:
             at: { type: string, format: date-time, description: The time at which the backup ended }
             before: { type: integer, format: int64, description: The end of its entries }
+        diverged: { type: string, description: "Present if this node keeps committed entries that the primary lacks: the cause, and the next step" }
 
     Problem:
       type: object

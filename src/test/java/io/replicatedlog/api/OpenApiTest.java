@@ -245,7 +245,7 @@ class OpenApiTest {
                 true,
                 Optional.of(new Holdings(currentEpoch, 3, Map.of(id, 4L))));
         VoteRequest request = new VoteRequest(new Vote(3, id), url, Optional.of(id), MEMBERS);
-        PreVoteRequest preVote = new PreVoteRequest(id, url, Optional.of(id), 3, 4, MEMBERS);
+        PreVoteRequest preVote = new PreVoteRequest(id, url, Optional.of(id), 3, 4, MEMBERS, position.known());
 
         assertDescribes(
                 "Position",

@@ -161,7 +161,8 @@ final class Operations {
             if (!resource.isAnnotationPresent(FromNodes.class)) {
                 problems.add(ProblemType.BAD_REQUEST); // for an unknown parameter, at least
             }
-            if (parameters().contains("header " + LogIds.HEADER)) {
+            if (parameters().contains("header " + LogIds.HEADER)
+                    || parameters().contains("header " + LastEntries.HEADER)) {
                 problems.add(ProblemType.LOG_REPLACED);
             }
             if (resource.isAnnotationPresent(LogIds.Checked.class)) {

@@ -8,6 +8,7 @@ import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.container.Suspended;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -44,6 +45,8 @@ public final class Signatures {
                         Stream.of(method.getParameterAnnotations()).flatMap(Stream::of),
                         Stream.concat(readers, Stream.of(method.getDeclaringClass()))
                                 .flatMap(reader -> Stream.of(reader.getAnnotations())))
+                .filter(one ->
+                        !(one instanceof Suspended && method.getDeclaringClass().isAnnotationPresent(FromNodes.class)))
                 .flatMap(Signatures::parameters)
                 .distinct();
     }
@@ -64,6 +67,10 @@ public final class Signatures {
         }
         if (annotation instanceof LogIds.Checked) {
             return Stream.of("query " + LogIds.PARAMETER, "header " + LogIds.HEADER);
+        }
+        // Of the clients' requests, only reads are suspended. ReadAnswers checks the header for each.
+        if (annotation instanceof Suspended) {
+            return Stream.of("header " + LastEntries.HEADER);
         }
         if (annotation instanceof QueryParam query) {
             return Stream.of("query " + query.value());

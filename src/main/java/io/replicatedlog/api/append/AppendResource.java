@@ -92,7 +92,7 @@ public class AppendResource {
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
-            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, HttpHeaders.IF_MATCH})
+            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, LastEntries.HEADER, HttpHeaders.IF_MATCH})
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(@Context HttpServletRequest http, InputStream body) throws IOException {
         return decodeAndSubmit("", OptionalLong.empty(), http, body);

@@ -2,8 +2,10 @@ package io.replicatedlog.api.append;
 
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
+import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
@@ -51,6 +53,7 @@ public class AppendsResource {
 
     @POST
     @Consumes(JsonBody.ND_JSON)
+    @Reads(headers = LastEntries.HEADER)
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
@@ -62,6 +65,7 @@ public class AppendsResource {
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
+    @Reads(headers = LastEntries.HEADER)
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> appendArray(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {

@@ -5,6 +5,7 @@ import static io.replicatedlog.api.append.AppendResource.IDEMPOTENCY_SINCE;
 import static io.replicatedlog.api.append.AppendResource.REDIRECT;
 
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
@@ -43,6 +44,7 @@ public class StreamAppendResource {
                 IDEMPOTENCY_KEY,
                 IDEMPOTENCY_SINCE,
                 LogIds.HEADER,
+                LastEntries.HEADER,
                 HttpHeaders.IF_MATCH,
                 HttpHeaders.IF_NONE_MATCH
             })
