@@ -15,6 +15,19 @@ tests:
         eval_time: 5m
         exp_samples: []
 
+  - name: a node diverges, and is refilled
+    interval: 15s
+    input_series:
+      - {series: 'replicatedlog_diverged{instance="n1", job="replicated-log"}', values: 0x20}
+      - {series: 'replicatedlog_diverged{instance="n2", job="replicated-log"}', values: 0x3 1x8 0x7}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ReplicatedLogNodeDiverged", alertstate="firing", severity="critical"})
+        eval_time: 1m
+        exp_samples: [{labels: '{instance="n2"}', value: 1}]
+      - expr: ALERTS{alertname="ReplicatedLogNodeDiverged"}
+        eval_time: 5m
+        exp_samples: []
+
   - name: one of two logs has no primary
     interval: 15s
     input_series:

@@ -25,6 +25,13 @@ groups:
           summary: "The log has no primary: appends are refused"
           description: "A majority of the nodes must run and reach each other; GET /api/v1/cluster of each names what is missing: docs/troubleshooting.md#messages-of-nodes"
 
+      - alert: ReplicatedLogNodeDiverged
+        expr: replicatedlog_diverged == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The log has lost committed entries, and {{ $labels.instance }} may have their last copy"
+          description: "Delete nothing on that node, and save its entries: docs/troubleshooting.md#a-diverged-node"
+
       - alert: ReplicatedLogReadOnly
         expr: >-
           min by (namespace, job) (replicatedlog_read_only) == 1

@@ -28,7 +28,9 @@ export class Feed {
   #changed;
   #reload;
   #end = new AbortController();
-  #logId = '';
+
+  /** @type {Record<string, string>} the headers for which a restored or reverted log refuses a read */
+  #seen = {};
 
   /** @type {number | null} the offset from which new entries are read; null before the first page */
   #head = null;
@@ -97,7 +99,7 @@ export class Feed {
     } catch (error) {
       if (this.#end.signal.aborted) return;
       const status = error instanceof Refused ? error.status : 0;
-      if (this.#head !== null && (status === 409 || status === 410)) return this.#reload(); // a restore, or a trim
+      if (this.#head !== null && (status === 409 || status === 410)) return this.#reload(); // a restore, a revert or a trim
       if (status >= 400 && status < 500 && status !== 429) this.stop();
       this.problem = status ? error.message : 'No answer from the node; trying again';
     }
@@ -111,8 +113,8 @@ export class Feed {
     const timer = setTimeout(end, Number(parameters.waitMs ?? 0) + ANSWER_MS);
     this.#end.signal.addEventListener('abort', end);
     try {
-      const answer = await call(this.selection.path(parameters), { signal: ending.signal, headers: this.#logId ? { 'Log-Id': this.#logId } : {} });
-      this.#logId = answer.headers.get('Log-Id') ?? '';
+      const answer = await call(this.selection.path(parameters), { signal: ending.signal, headers: this.#seen });
+      for (const name of ['Log-Id', 'Log-Last-Entry']) if (answer.headers.has(name)) this.#seen[name] = answer.headers.get(name);
       const page = await answer.json();
       this.#end.signal.throwIfAborted();
       return page;

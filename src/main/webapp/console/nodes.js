@@ -42,10 +42,11 @@ function primary({ url, primary: leader, storage, readOnlyReason, waitingAppends
   };
 }
 
-function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, otherRules, unhealthySince }) {
+function secondary({ url, state, health, lane, lastError, remainingSeconds, acknowledged, otherRules, unhealthySince, diverged }) {
   // The primary counts from 0 for a node that has not answered it yet.
   const node = { url, otherRules, holds: acknowledged === 0 && health !== 'HEALTHY' ? undefined : acknowledged };
   const why = (unhealthySince ? ` since ${time(unhealthySince)}` : '') + (lastError ? `: ${lastError}` : '');
+  if (diverged) return { ...node, state: 'bad', says: 'has diverged: it keeps committed entries that the primary lacks' };
   if (health === 'UNHEALTHY') return { ...node, state: 'bad', says: `unreachable${why}` };
   if (health === 'SUSPECTED') return { ...node, state: 'warn', says: `does not answer${why}` };
   if (lane === 'BACKING_OFF') return { ...node, state: 'warn', says: `refuses entries${why}` };
@@ -63,8 +64,8 @@ function knownTo(cluster) {
     ...(cluster.primary ? [leader] : []),
     {
       url, isSelf: true, holds: storage.durable,
-      state: storage.failure ? 'bad' : cluster.primary && cluster.state !== 'removed' ? 'good' : 'warn',
-      says: storage.failure ?? standing(cluster),
+      state: storage.failure || storage.diverged ? 'bad' : cluster.primary && cluster.state !== 'removed' ? 'good' : 'warn',
+      says: storage.failure ?? storage.diverged ?? standing(cluster),
     },
     ...others.map((other) => ({
       url: other, state: 'unknown',
