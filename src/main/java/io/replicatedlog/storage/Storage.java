@@ -40,7 +40,8 @@ public final class Storage implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger(Storage.class.getName());
 
-    private static final Pattern KEPT = Pattern.compile("(cut|damaged|other)-.*");
+    /** The node's own copies, and those that a rotation of log files leaves. */
+    private static final Pattern KEPT = Pattern.compile("(cut|damaged|other)-.*|[0-9]{20}\\.log[.-].+");
 
     private static final String BACKUP_NOTE = "last-backup";
 
@@ -418,6 +419,7 @@ public final class Storage implements AutoCloseable {
                 return;
             }
             identity.update(UnaryOperator.identity()); // writes only after a failed write
+            restoreIdentity(opened);
             acceptLoss(failed);
         } catch (StorageException e) {
             LOG.log(FINE, "The storage still fails", e);

@@ -70,6 +70,17 @@ class StorageTest {
     }
 
     @Test
+    void shouldHaveItsIdentityBackAsSoonAsItsDeletedEntries() {
+        Storage storage = startWithThirtyEntries();
+        disk.list().forEach(disk::remove);
+
+        storage.check();
+
+        assertThat(storage.failure()).isEmpty();
+        assertThat(disk.list()).contains(SEGMENT, IdentityFile.NAME);
+    }
+
+    @Test
     void shouldReportADiskThatHangs() {
         acceptAppends();
         Storage storage = start();
