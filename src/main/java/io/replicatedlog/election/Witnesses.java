@@ -19,10 +19,12 @@ public record Witnesses(Storage storage, LinearizableReads reads) {
      * @return fails with an {@link OtherLogException} if the cluster has lost the entry, and with a {@link NotConfirmedException} if this node cannot tell
      */
     public CompletionStage<Void> await(LastEntry last) {
+        long incarnation = storage.log().incarnation();
         return has(last)
                 ? CompletableFuture.completedFuture(null)
                 : awaitPresent().thenRun(() -> {
                     if (!last.isIn(storage.log())) {
+                        requireIntactSince(incarnation);
                         throw new OtherLogException(
                                 last,
                                 storage.identity()
@@ -32,6 +34,13 @@ public record Witnesses(Storage storage, LinearizableReads reads) {
                                         .logId());
                     }
                 });
+    }
+
+    /** A log that fails, or is opened again, hides entries that the cluster still has. */
+    private void requireIntactSince(long incarnation) {
+        if (storage.failure().isPresent() || storage.log().incarnation() != incarnation) {
+            throw new NotConfirmedException("The storage of this node has failed during the read");
+        }
     }
 
     /** Returns whether this node continues the history of an entry. A diverged node continues none. */

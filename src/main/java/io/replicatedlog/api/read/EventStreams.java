@@ -79,7 +79,10 @@ class EventStreams {
                     cursor,
                     asJson,
                     new EventStream.Node(
-                            () -> node.readers().isClosed() || permit.isRevoked(), node.leadership()::hasPrimary),
+                            () -> node.readers().isClosed()
+                                    || permit.isRevoked()
+                                    || !last.map(node.witnesses()::has).orElse(true),
+                            node.leadership()::hasPrimary),
                     Clock.SYSTEM,
                     Clock.SYSTEM.nowMs() + forMs,
                     answer,
