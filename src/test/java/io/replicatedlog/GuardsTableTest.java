@@ -40,47 +40,64 @@ class GuardsTableTest {
             "replicatedlog.erase-bytes-per-second");
 
     /** By the first name of a row: the tests of its guard, its preview and its record. */
-    private static final Map<String, List<String>> TESTS = Map.of(
-            "trim",
+    private static final Map<String, List<String>> TESTS = Map.ofEntries(
+            Map.entry(
+                    "trim",
                     List.of(
                             "KeepingNodeTest#shouldNeverTrimALogThatKeepsForEver",
                             "ProgramTest#shouldSayWhatATrimDeletesInItsDryRunItsQuestionAndItsResult",
-                            "KeepingNodeTest#shouldTrimOnlyOldEntriesAndRecordEachTrim"),
-            "erase",
+                            "KeepingNodeTest#shouldTrimOnlyOldEntriesAndRecordEachTrim")),
+            Map.entry(
+                    "erase",
                     List.of(
                             "ErasingNodeTest#shouldNameTheRuleThatProtectsAStream",
                             "ErasingNodeTest#shouldCountWhatAnErasureWouldTake",
-                            "ErasingNodeTest#shouldHideMessagesAtOnceAndRemoveThemFromTheFilesSoon"),
-            "prune",
+                            "ErasingNodeTest#shouldHideMessagesAtOnceAndRemoveThemFromTheFilesSoon")),
+            Map.entry(
+                    "prune",
                     List.of(
                             "KeepingArchiveTest#shouldRememberTheAgeThroughBackupsCopiesAndPrunes",
                             "ArchiveTest#shouldSayTheAgeInWordsAndTheOldestEntryThatStays",
-                            "ArchiveTest#shouldPruneWholeOldPartsAndStayValid"),
-            "replicatedlog.retention-ms",
+                            "ArchiveTest#shouldPruneWholeOldPartsAndStayValid")),
+            Map.entry(
+                    "reverted",
+                    List.of(
+                            "RevertedDisksIT#shouldRefuseToPrepareTheDirectoryOfARunningNode",
+                            NONE,
+                            "RevertedDirectoryTest#shouldBeginANewLogAndKeepTheEarlierIdentityThroughARepeat")),
+            Map.entry(
+                    "replicatedlog.retention-ms",
                     List.of(
                             "KeepingNodeTest#shouldKeepYoungEntriesBeyondTheRetainedSize",
                             "ShownRulesTest#shouldShowTheRulesOfThePrimary",
-                            NONE),
-            "replicatedlog.expire",
+                            NONE)),
+            Map.entry(
+                    "replicatedlog.expire",
                     List.of(
                             "ErasingNodeTest#shouldAppendOnlyTheNarrowerErasuresThatHaveMessagesAlsoAfterATrim",
                             "ShownRulesTest#shouldShowTheRulesOfThePrimary",
-                            "ErasingNodeTest#shouldExpireEntriesByTheirMeasuredAgeAndAppendNoNeedlessErasure"),
-            "replicatedlog.data-directory",
-                    List.of("NoNewLogTest#shouldFoundNoLogAndSayWhy", NONE, "NoNewLogTest#shouldWarnAtTheStart"),
-            "replicatedlog.storage=memory",
-                    List.of("WrongConfigurationTest#shouldRefuseToForbidANewLogInMemory", NONE, NONE),
-            "replicatedlog.recovery-answers",
+                            "ErasingNodeTest#shouldExpireEntriesByTheirMeasuredAgeAndAppendNoNeedlessErasure")),
+            Map.entry(
+                    "replicatedlog.data-directory",
+                    List.of("NoNewLogTest#shouldFoundNoLogAndSayWhy", NONE, "NoNewLogTest#shouldWarnAtTheStart")),
+            Map.entry(
+                    "replicatedlog.storage=memory",
+                    List.of("WrongConfigurationTest#shouldRefuseToForbidANewLogInMemory", NONE, NONE)),
+            Map.entry(
+                    "replicatedlog.recovery-answers",
                     List.of(
                             "RecoveryPermissionTest#shouldHoldUntilItIsUsedAndAgainAfterAStartWithoutTheSetting",
                             NONE,
-                            "VoteTallyRecoveryTest#shouldWinWithoutAMajorityIfAnOperatorAllowsItAndTheTimeIsOver"),
-            "replicatedlog.testing-api.enabled",
+                            "VoteTallyRecoveryTest#shouldWinWithoutAMajorityIfAnOperatorAllowsItAndTheTimeIsOver")),
+            Map.entry(
+                    "replicatedlog.testing-api.enabled",
                     List.of(
                             "GuardsIT#shouldSayWhyAnEmptyNodeFoundsNoLogAndStartAfterARestore",
                             NONE,
-                            "ApiForTestsIT#shouldCreateANewLogOnEveryNode"),
-            "./cluster wipe", List.of("ClusterScriptTest#shouldWipeOnlyTheLogWhereOtherFilesLieBesideIt", NONE, NONE));
+                            "ApiForTestsIT#shouldCreateANewLogOnEveryNode")),
+            Map.entry(
+                    "./cluster wipe",
+                    List.of("ClusterScriptTest#shouldWipeOnlyTheLogWhereOtherFilesLieBesideIt", NONE, NONE)));
 
     private static String list() throws IOException {
         return Files.readString(Path.of("docs/guards.md"))

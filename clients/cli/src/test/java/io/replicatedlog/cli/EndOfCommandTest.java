@@ -360,6 +360,15 @@ class EndOfCommandTest {
                         box.succeed("copy @backup @archive");
                     }),
             new Row(
+                    "reverted",
+                    "@data --new-log",
+                    Work.CHANGE,
+                    false,
+                    "after this copy",
+                    "data begins a new log",
+                    "repeat the command",
+                    box -> box.succeed("restore " + Sandbox.BACKUP + " @data")),
+            new Row(
                     "salvage",
                     "@data @backup",
                     Work.CHANGE,

@@ -27,10 +27,37 @@ class BookmarkTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "-1", "17/", "17/a b", "17/a/b", "17@", "/a", "99999999999999999999"})
+    @ValueSource(
+            strings = {
+                "",
+                "-1",
+                "17/",
+                "17/a b",
+                "17/a/b",
+                "17@",
+                "18/a;",
+                "18/a;17",
+                ";17@3",
+                "/a",
+                "99999999999999999999"
+            })
     void shouldRejectInvalidText(String text) {
         assertThatThrownBy(() -> Bookmark.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("Invalid");
+    }
+
+    @Test
+    void shouldKeepItsLastEntryOnlyInTheTextToStore() {
+        Bookmark plain = new Bookmark("log", 18);
+        Bookmark witness = plain.withLastEntry(new Position(17, 3));
+
+        assertThat(witness.text()).isEqualTo("18/log;17@3");
+        assertThat(witness).hasToString("18/log");
+        assertThat(plain.text()).isEqualTo("18/log");
+        Bookmark parsed = Bookmark.parse(witness.text() + "\r\n");
+        assertThat(parsed).isEqualTo(plain);
+        assertThat(parsed.lastEntry()).isEqualTo(new Position(17, 3));
+        assertThat(Bookmark.parse("18/log").lastEntry()).isEqualTo(Position.START);
     }
 }

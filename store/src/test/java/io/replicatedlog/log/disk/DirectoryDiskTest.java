@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.log.NoSpaceException;
+import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.segments.SegmentedLog;
 import java.io.EOFException;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -181,6 +183,64 @@ class DirectoryDiskTest {
             append(log, 1, "b");
             assertThat(log.force()).isEqualTo(2);
             assertThat(messages(log)).containsExactly("a", "b");
+        }
+    }
+
+    @Test
+    void shouldKnowWhetherItsNameStillLeadsToAnOpenFile() throws IOException {
+        try (Disk disk = new DirectoryDisk(parent);
+                DiskFile file = disk.open("f")) {
+            assertThat(file.isInPlace()).isTrue();
+            Files.delete(parent.resolve("f"));
+            assertThat(file.isInPlace()).isFalse();
+            Files.createFile(parent.resolve("f"));
+            assertThat(file.isInPlace()).isFalse();
+        }
+    }
+
+    @Test
+    void shouldLockAgainAfterItsLockWasDeleted() throws IOException {
+        try (Disk disk = new DirectoryDisk(parent)) {
+            Files.delete(parent.resolve("lock"));
+            disk.requireOwn();
+            assertThatThrownBy(() -> new DirectoryDisk(parent)).hasMessageContaining("another process uses");
+        }
+    }
+
+    @Test
+    void shouldOwnNoOtherDirectoryAtItsPath() throws IOException {
+        Path directory = parent.resolve("data");
+        try (Disk disk = new DirectoryDisk(directory)) {
+            Path moved = Files.move(directory, parent.resolve("moved"));
+            assertThatThrownBy(disk::requireOwn).hasMessageContaining("moved, deleted or replaced");
+            Files.createDirectory(directory);
+            assertThatThrownBy(disk::requireOwn).hasMessageContaining("moved, deleted or replaced");
+            assertThat(directory).isEmptyDirectory();
+
+            Files.delete(directory);
+            Files.move(moved, directory);
+            disk.requireOwn();
+        }
+    }
+
+    @Test
+    void shouldLetALogSaveItsDeletedFilesWhenItCloses() throws IOException {
+        List<String> messages =
+                Stream.of("a", "b", "c", "d").map(letter -> letter.repeat(600)).toList();
+        try (Disk disk = new DirectoryDisk(parent);
+                SegmentedLog log = new SegmentedLog(disk, LIMITS)) {
+            messages.forEach(message -> SampleRecords.append(log, 1, message));
+            log.force();
+            log.trim(1);
+            for (String name : disk.list()) {
+                Files.delete(parent.resolve(name));
+            }
+        }
+
+        try (Disk disk = new DirectoryDisk(parent);
+                SegmentedLog log = new SegmentedLog(disk, LIMITS)) {
+            assertThat(SampleRecords.messages(log)).isEqualTo(messages.subList(1, 4));
+            assertThat(log.isLossy()).isFalse();
         }
     }
 }
