@@ -24,6 +24,8 @@ def consume(name: str, streams: str, handle: Callable[[dict[str, Any]], None]) -
 def run(own: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> None:
     last, seen = call(f"streams/{own}?from=last&level=linearizable")
     position = json.loads(last["entries"][0]["message"]) if last["entries"] else {"deleted": True, "generation": 0}
+    if position.get("mirror"):
+        raise SystemExit(f"{own} belongs to a mirror; choose another name")
     if "hold" in position:  # a command is about to store a position
         time.sleep(1)
         return

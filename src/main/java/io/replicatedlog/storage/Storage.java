@@ -255,11 +255,11 @@ public final class Storage implements AutoCloseable {
     public void check() {
         files.filter(opened -> mending.tryLock()).ifPresent(opened -> {
             try {
-                opened.log().inspect();
+                boolean hasFoundChange = opened.log().inspect();
                 restoreIdentity(opened);
                 opened.failure().ifPresent(this::report);
                 if (signals.liveness().failure(Liveness.Cause.STORAGE).isPresent()) {
-                    mend(opened);
+                    mend(opened, hasFoundChange);
                 }
                 opened.log().takeNotices().forEach(LOG::warning);
             } finally {
@@ -412,10 +412,10 @@ public final class Storage implements AutoCloseable {
     }
 
     /** Reopens or repairs the log. After any failure a later check repeats all steps. */
-    private void mend(Files opened) {
+    private void mend(Files opened, boolean isUrgent) {
         SegmentedLog failed = opened.log();
         try {
-            if (!(failed.isRepairable() ? repair(opened) : reopen(opened))) {
+            if (!(failed.isRepairable() ? repair(opened) : reopen(opened, isUrgent))) {
                 return;
             }
             identity.update(UnaryOperator.identity()); // writes only after a failed write
@@ -434,9 +434,12 @@ public final class Storage implements AutoCloseable {
         signals.changes().accept(new StorageChange(false));
     }
 
-    /** @return false during a pause */
-    private static boolean reopen(Files opened) {
-        boolean isDue = opened.pauses().mayReopen();
+    /**
+     * @param isUrgent true to skip the pause, because deleted files last only as long as this process
+     * @return false during a pause
+     */
+    private static boolean reopen(Files opened, boolean isUrgent) {
+        boolean isDue = isUrgent || opened.pauses().mayReopen();
         if (isDue) {
             opened.log().reopen();
         }

@@ -3,6 +3,8 @@ package io.replicatedlog.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.system.fixture.Postgres;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.Map;
@@ -14,6 +16,18 @@ public record InProcessCommand(int status, String output) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Shell shell =
                 new Shell(InputStream.nullInputStream(), out, out, Map.of("REPLICATEDLOG_URL", url), any -> false);
+        return new InProcessCommand(Program.run(shell, arguments), out.toString(UTF_8));
+    }
+
+    /** Runs a command for an operator who types an answer. */
+    public static InProcessCommand onTerminal(String url, String answer, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Shell shell = new Shell(
+                new ByteArrayInputStream((answer + "\n").getBytes(UTF_8)),
+                out,
+                out,
+                Map.of("REPLICATEDLOG_URL", url, "PGPASSWORD", Postgres.PASSWORD),
+                any -> true);
         return new InProcessCommand(Program.run(shell, arguments), out.toString(UTF_8));
     }
 }

@@ -170,6 +170,9 @@ class MirrorIT extends BesideDatabase {
         assertThat(commands.of("consume orders order-* --until-end -- cat", DatabaseCommands.OF_MIRROR)
                         .output(1))
                 .contains("belongs to a mirror");
+        assertThat(commands.of("consume orders order-* -- cat", DatabaseCommands.OF_MIRROR)
+                        .output(1))
+                .contains("consumers delete orders");
         assertThat(log.get("/api/v1/consumers/orders").body()).contains("\"problems\":[]", "\"owner\":\"mirror\"");
 
         String first = db.name;

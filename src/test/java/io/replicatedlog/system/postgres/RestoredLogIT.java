@@ -6,6 +6,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.post;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.cli.InProcessCommand;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -121,6 +122,11 @@ class RestoredLogIT {
                             "order-2 same",
                             "order-2 other");
             assertThat(db.sql("SELECT * FROM changes")).isEmpty();
+
+            String[] misspelled = ("mirror orders ordr-* --rebuild --once --database " + db.url()).split(" ");
+            assertThat(InProcessCommand.onTerminal(node.url(), "n", misspelled).output())
+                    .contains("would delete 6 of 6 rows", "Not confirmed");
+            assertThat(db.sql("SELECT FROM orders")).hasSize(6);
         }
     }
 

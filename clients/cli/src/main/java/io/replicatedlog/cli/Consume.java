@@ -294,6 +294,9 @@ final class Consume implements Callable<Integer> {
     }
 
     private boolean hasReached(JsonObject consumer, long end) {
+        if ("mirror".equals(consumer.getString("owner", ""))) { // the primary's refusal may still be under way
+            throw new CommandFailure("The name " + name + " belongs to a mirror. Give this consumer another name");
+        }
         if (!streams.equals(consumer.getString("streams", null))) {
             throw new CommandFailure("Consumer " + name
                     + (consumer.containsKey("invalid")

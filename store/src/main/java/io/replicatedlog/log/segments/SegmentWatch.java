@@ -28,7 +28,7 @@ final class SegmentWatch {
     private final Set<Segment> saved = new HashSet<>();
 
     /** Set from a finding until the files are back. After another failure, the log itself may have removed a file that is still open. */
-    private boolean isSaving;
+    private volatile boolean isSaving;
 
     SegmentWatch(Disk disk, Consumer<String> notices) {
         this.disk = disk;
@@ -60,6 +60,11 @@ final class SegmentWatch {
             }
         }
         isSaving = false;
+    }
+
+    /** Needs no lock. */
+    boolean hasFinding() {
+        return isSaving;
     }
 
     private Optional<String> fault(Segment segment) throws IOException {

@@ -472,10 +472,12 @@ public final class SegmentedLog implements Log, AutoCloseable {
     /**
      * Looks for files that another program has changed, and stores the committed offset. A small file is written again at once. A changed
      * segment becomes the {@link #failure}, which {@link #reopen} mends. Call it about once a second, from one thread at a time.
+     *
+     * @return whether this call has found a changed segment
      */
-    public void inspect() {
+    public boolean inspect() {
         if (failure.get() != null) {
-            return;
+            return false;
         }
         try {
             if (isSuspect()) {
@@ -490,6 +492,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
         } catch (StorageException e) {
             LOG.log(FINE, "The log has failed", e);
         }
+        return watch.hasFinding();
     }
 
     /** Takes no lock, so appends and forces continue. */

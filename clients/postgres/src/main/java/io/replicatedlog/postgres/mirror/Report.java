@@ -120,6 +120,7 @@ final class Report {
         return JSON.createObjectBuilder()
                 .add("streams", state.streams())
                 .add("next", state.next().offset())
+                .add("generation", 0)
                 .add(TABLE, place)
                 .add("erasures", true)
                 .add("mirror", true);
