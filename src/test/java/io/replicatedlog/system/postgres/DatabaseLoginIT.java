@@ -26,10 +26,10 @@ class DatabaseLoginIT extends BesideDatabase {
 
     @Test
     void shouldEndForAPasswordThatIsRotatedOrThatAPoolerRefuses() throws IOException {
-        assertThat(relay(db.url(postgres.startPooler()), "")
-                        .with("PGPASSWORD", "wrong")
-                        .output(1))
-                .contains("Check the user, PGPASSWORD");
+        String pooled = db.url(postgres.startPooler());
+        assertThat(relay("jdbc:" + pooled + "?currentSchema=events", "").output(1))
+                .contains("The pooler refuses that setting");
+        assertThat(relay(pooled, "").with("PGPASSWORD", "wrong").output(1)).contains("Check the user, PGPASSWORD");
 
         postgres.administer("CREATE ROLE rotated LOGIN PASSWORD 'old' IN ROLE app");
         Program running = commands.start(relay(db.url().replace("app@", "rotated:old@"), ""));

@@ -14,6 +14,8 @@ import javax.net.ssl.SSLException;
 final class RefusedLogin {
     private static final String OF_PASSWORD = "Check the user, PGPASSWORD or the password file, and pg_hba.conf";
     private static final String OF_TLS = "Check sslmode, sslrootcert, sslcert, sslkey and the host's name";
+    private static final String OF_PARAMETER =
+            "The pooler refuses that setting. Remove it from the URL and PGOPTIONS, and put a schema into the table's name";
 
     /** The words of PgBouncer. */
     private static final Pattern OF_POOLER =
@@ -25,6 +27,9 @@ final class RefusedLogin {
     static Optional<String> remedy(SQLException failure) {
         String state = String.valueOf(failure.getSQLState());
         String message = String.valueOf(failure.getMessage());
+        if ("08P01".equals(state) && message.contains("unsupported startup parameter")) {
+            return Optional.of(OF_PARAMETER);
+        }
         if (state.startsWith("28")
                 || "08004".equals(state)
                 || "08P01".equals(state) && OF_POOLER.matcher(message).find()) {
