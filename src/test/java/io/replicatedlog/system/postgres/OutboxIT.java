@@ -243,7 +243,7 @@ class OutboxIT extends BesideDatabase {
         }
 
         String stopped = commands.outbox(db.url(), "--resend 999").output(1);
-        assertThat(stopped).contains(cause, "2 unsent rows", "ids from 1 to 2");
+        assertThat(stopped).contains(cause, "2 unsent rows", "ids from 1 to 2", "also erases the later events");
         db.sql("UPDATE outbox SET sent_at = now() WHERE id = 1");
         relay(stopped.substring(stopped.indexOf("--resend")));
         assertThat(orders(log)).containsOnlyOnce("order-2 new").doesNotHaveDuplicates();

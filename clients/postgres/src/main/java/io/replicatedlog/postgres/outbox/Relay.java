@@ -286,7 +286,9 @@ public final class Relay implements Work {
         if (ids.getCount() > 0 && !isAccepted(state)) {
             throw new OperatorNeededException(gap + ". So the " + ids.getCount() + " unsent rows of " + schema.table()
                     + ", with ids from " + ids.getMin() + " to " + ids.getMax()
-                    + ", are in doubt: the log may have had them, and would then get them twice. Set sent_at for those that must not be sent, and add --resend "
+                    + ", are in doubt: the log may have had them, and would then get them twice. An erasure that is sent twice also erases the later events."
+                    + " So delete each erasure that the log has had, with the earlier rows of its stream."
+                    + " Set sent_at for the other rows that must not be sent, and add --resend "
                     + state.next().offset());
         }
         notes.accept(gap
