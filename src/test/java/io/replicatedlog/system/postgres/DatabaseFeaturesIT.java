@@ -171,6 +171,41 @@ class DatabaseFeaturesIT extends BesideDatabase {
     }
 
     @Test
+    void shouldMarkSentRowsAlthoughThatOutlastsTheStatementTimeout() {
+        db.sql(insert("order-1 placed") + """
+                CREATE FUNCTION delay() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(2.5); RETURN NULL; END $$;
+                CREATE TRIGGER slow AFTER UPDATE OF sent_at ON outbox FOR EACH ROW EXECUTE FUNCTION delay()""");
+        db.sql("ALTER DATABASE " + db.name + " SET statement_timeout = '2s'");
+
+        relay(0);
+
+        assertThat(db.one("SELECT unsent FROM outbox_status")).isEqualTo("0");
+    }
+
+    @Test
+    void shouldNotBeginAnewWhileARestoreHasEmptiedTheTables() throws SQLException {
+        relay(0);
+        db.sql(insert("order-1 once"));
+        Path dump = db.dump();
+        Program relay = commands.start(commands.outbox(db.url(), "--create"));
+        soon().until(() -> "0".equals(db.one("SELECT unsent FROM outbox_status")));
+        String sessions = "SELECT sessions FROM pg_stat_database WHERE datname = current_database()";
+
+        try (Connection restoring = db.connect()) {
+            Postgres.run(restoring, "DELETE FROM outbox_state; DELETE FROM outbox; DELETE FROM orders_state");
+            long before = Long.parseLong(Postgres.run(restoring, sessions).get(0));
+            // Each attempt of the command has a new session.
+            soon().until(() -> Long.parseLong(Postgres.run(restoring, sessions).get(0)) > before + 4);
+        }
+        postgres.client("pg_restore", "--data-only", "--single-transaction", "-d", db.url(), dump.toString())
+                .output();
+
+        soon().until(() -> "0".equals(db.one("SELECT unsent FROM outbox_status")));
+        assertThat(orders(log)).containsExactly("order-1 once");
+        assertThat(relay.printed()).doesNotContain("new outbox");
+    }
+
+    @Test
     void shouldPassThousandsOfForbiddenStreamsInAFewStatements() {
         db.sql("INSERT INTO outbox (stream, message) SELECT 'salary-' || n, 'm' FROM generate_series(1, 5000) n;"
                 + insert("order-1 allowed"));

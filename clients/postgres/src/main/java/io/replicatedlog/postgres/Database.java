@@ -27,7 +27,8 @@ public final class Database implements AutoCloseable {
 
     private static final String BY_INDEX = """
             SELECT set_config('enable_bitmapscan', 'off', true), set_config('enable_hashjoin', 'off', true),
-                set_config('enable_mergejoin', 'off', true), set_config('random_page_cost', '1', true), set_config('jit', 'off', true);
+                set_config('enable_mergejoin', 'off', true), set_config('random_page_cost', '1', true), set_config('jit', 'off', true),
+                set_config('statement_timeout', '60s', true);
             """;
 
     private static final int NETWORK_TIMEOUT_MS = 60_000;
@@ -95,7 +96,8 @@ public final class Database implements AutoCloseable {
 
     /**
      * As {@link #query}, for a few rows of a table that changes faster than its statistics. The planner would join by reading the whole
-     * table. Or it would scan a bitmap, which visits the dead rows of an index again each time.
+     * table. Or it would scan a bitmap, which visits the dead rows of an index again each time. The role's time-out does not apply,
+     * because the rows of a receipt cannot be marked in portions.
      */
     public <T> List<T> queryByIndex(String sql, RowReader<T> reader, Object... parameters) throws SQLException {
         return run(BY_INDEX, sql, reader, parameters).rows();
@@ -161,7 +163,7 @@ public final class Database implements AutoCloseable {
     /** A restore creates the tables before it fills them, so this may pass. */
     public static SQLException withoutState() {
         return new SQLException(
-                "the table whose name ends with _state is empty; restore it together with the others. For a new beginning, add --create");
+                "the table whose name ends with _state is empty; restore it together with the others. For a new beginning, add --create and start again");
     }
 
     /** @return the number of changed rows */

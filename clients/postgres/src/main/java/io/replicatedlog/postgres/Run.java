@@ -57,7 +57,7 @@ public final class Run {
                 if (!isStarted) {
                     start(work, toCreate);
                 } else if (System.nanoTime() - inspectionNanos >= 0) {
-                    inspect(work, toCreate.isPresent());
+                    inspect(work, false); // a restore may be about to fill emptied tables
                 }
                 if (!work.step()) {
                     noteSuccess();
