@@ -1263,6 +1263,8 @@ paths:
         Appends an erasure to the stream log:erasures, and answers once it is committed. Each node then hides the selected
         messages, and removes them from its files within minutes. Any node accepts this call and forwards it to the primary.
         An erasure that could select entries of a protected stream gets 409.
+      parameters:
+        - $ref: "#/components/parameters/Log-Last-Entry"
       requestBody:
         required: true
         content:

@@ -6,10 +6,12 @@ import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
+import io.replicatedlog.api.Reads;
 import io.replicatedlog.erasure.ErasureRequests.Cause;
 import io.replicatedlog.erasure.ErasureRequests.Checked;
 import io.replicatedlog.erasure.ErasureRequests.Committed;
@@ -23,6 +25,7 @@ import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.primary.Confirmations;
+import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
@@ -115,10 +118,12 @@ public class EraseResource {
     @POST
     @LimitedRoles(Scope.ERASES_SOME)
     @Consumes(MediaType.APPLICATION_JSON)
+    @Reads(headers = LastEntries.HEADER)
     public CompletionStage<Response> erase(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);
         Permit permit = access.permit(http);
+        LastEntry last = LastEntries.of(http).orElse(LastEntry.START);
         return bodies.read(body, bytes -> bytes)
                 .thenCompose(bytes -> {
                     Map<String, String> members = new HashMap<>();
@@ -131,6 +136,7 @@ public class EraseResource {
                             bytes,
                             () -> confirmations
                                     .ofEntries(node.primaryLog().currentEpoch(), Long.MAX_VALUE)
+                                    .thenCompose(sure -> node.witnesses().await(last))
                                     .thenComposeAsync(sure -> carryOut(selection.get(), members, permit), threads)));
                 })
                 .exceptionally(ProblemMapper::answer);

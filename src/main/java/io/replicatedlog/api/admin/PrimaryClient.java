@@ -1,6 +1,7 @@
 package io.replicatedlog.api.admin;
 
 import io.replicatedlog.api.Forwarder;
+import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
@@ -50,7 +51,12 @@ class PrimaryClient {
         static Request of(HttpHeaders headers) {
             return new Request(
                     Forwarder.passedOn(
-                            headers, List.of(HttpHeaders.CONTENT_TYPE, HttpHeaders.AUTHORIZATION, HttpHeaders.COOKIE)),
+                            headers,
+                            List.of(
+                                    HttpHeaders.CONTENT_TYPE,
+                                    HttpHeaders.AUTHORIZATION,
+                                    HttpHeaders.COOKIE,
+                                    LastEntries.HEADER)),
                     headers.getHeaderString(Forwarder.FORWARDED) != null);
         }
     }

@@ -211,6 +211,10 @@ class OutboxIT extends BesideDatabase {
 
         commands.outbox(db.url(), "--move-pin").output();
         assertThat(orders(log)).containsExactly("order-2 masked");
+
+        db.sql("TRUNCATE outbox, outbox_state, outbox_lost;" + insert("order-3 of another stage"));
+        assertThat(commands.outbox(db.url(), "--pin --create").output(1)).contains("Check the log's URL");
+        assertThat(orders(log)).containsExactly("order-2 masked");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Erased;
 import io.replicatedlog.client.FeedEvent;
@@ -12,6 +13,7 @@ import io.replicatedlog.client.Follower;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogEvent;
+import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.Position;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.consumer.ConsumerStatus;
@@ -153,5 +155,21 @@ class ErasingClientIT {
         } finally {
             logger.setFilter(null);
         }
+    }
+
+    @Test
+    void shouldNeitherEraseNorAppendAtABookmarkOfALostHistory() {
+        append("reverted", "innocent");
+        Bookmark read = join(log.stream("reverted").readAll()).next();
+        Bookmark lost = read.withLastEntry(
+                new Position(read.lastEntry().offset(), read.lastEntry().epoch() - 1));
+
+        assertThatThrownBy(() -> join(log.eraseBefore("reverted", lost, "")))
+                .hasCauseInstanceOf(LogReplacedException.class);
+        assertThatThrownBy(() -> join(log.stream("reverted").append("stale", new AppendOptions().expectedEnd(lost))))
+                .hasCauseInstanceOf(LogReplacedException.class);
+
+        assertThat(join(log.stream("reverted").readAll()).entries()).hasSize(1);
+        assertThat(join(log.eraseBefore("reverted", read, "")).before()).isEqualTo(read.offset());
     }
 }

@@ -138,7 +138,8 @@ final class ShowStatus implements Callable<Integer> {
             for (JsonObject node : state.getJsonArray("secondaries").getValuesAs(JsonObject.class)) {
                 // The primary counts from 0 for a node that has not answered it yet.
                 boolean isUnknown = text(node, "acknowledged").equals("0")
-                        && !word(node, "health").equals("healthy");
+                                && !word(node, "health").equals("healthy")
+                        || states.diverged().contains(text(node, "url"));
                 table.add(
                         text(node, "url"),
                         text(node, "state").equals("learner") ? "learner" : "secondary",

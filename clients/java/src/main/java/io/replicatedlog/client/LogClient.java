@@ -287,7 +287,7 @@ public class LogClient implements AutoCloseable {
                 .add("streams", streams)
                 .add("before", end.offset())
                 .add("trimmed", true);
-        return erase(end.logId().isEmpty() ? selection : selection.add("logId", end.logId()), reason);
+        return erase(end.logId().isEmpty() ? selection : selection.add("logId", end.logId()), reason, end.lastEntry());
     }
 
     /** Erases the message of one committed entry, like {@link #erase(String, String)}. */
@@ -296,8 +296,13 @@ public class LogClient implements AutoCloseable {
     }
 
     private CompletionStage<Erased> erase(JsonObjectBuilder selection, String reason) {
+        return erase(selection, reason, Position.START);
+    }
+
+    private CompletionStage<Erased> erase(JsonObjectBuilder selection, String reason, Position last) {
         byte[] body = selection.add("reason", reason).build().toString().getBytes(UTF_8);
-        return reader.stage(reader.fetch(NodeRequest.change("/api/v1/erase", body), ReplyJson::erased));
+        return reader.stage(
+                reader.fetch(NodeRequest.change("/api/v1/erase", body).after(last.asCondition()), ReplyJson::erased));
     }
 
     /** Returns the feed of all committed entries, with or without a stream. Sends no request. */

@@ -129,8 +129,9 @@ public final class Schema {
      */
     public void require(Database database, String probe) throws SQLException {
         if (!exists(database, "${table}")) {
-            throw new OperatorNeededException("The database has no table " + table
-                    + ". Add --create, or run the SQL of --print-schema in a migration");
+            throw new OperatorNeededException(
+                    "The database has no table " + table
+                            + ". If it is in another schema, name it as SCHEMA.TABLE. Otherwise add --create, or run the SQL of --print-schema in a migration");
         }
         try {
             database.query(sql(probe), row -> true);

@@ -70,7 +70,11 @@ final class Deletions {
         for (Row row : erasures.rows()) {
             try {
                 if (!logged.contains(row)) {
-                    Work.answer(log.eraseBefore(row.stream(), new Bookmark(logId, row.offset()), row.message()));
+                    Work.answer(log.eraseBefore(
+                            row.stream(),
+                            new Bookmark(logId, row.offset())
+                                    .withLastEntry(erasures.state().next().lastEntry()),
+                            row.message()));
                     logged.add(row);
                 }
                 if (erased.delete(database, most -> table.deleteErased(row, logId, most))) {

@@ -41,7 +41,7 @@ final class OutboxTable {
     /** A batch ends with the row that reaches this size. */
     private static final int BATCH_BYTES = 1 << 20;
 
-    private static final String STATE = "s.outbox_id, s.name, s.log_id, s.next_offset, s.deleted_offset";
+    private static final String STATE = "s.outbox_id, s.name, s.log_id, s.next_offset, s.deleted_offset, s.format";
     private static final String ROW = "o.id, o.tag, o.erases, o.stream, o.message, o.log_offset";
 
     private final Database database;
@@ -55,7 +55,7 @@ final class OutboxTable {
      * @param name empty before the first run
      * @param deletedOffset the highest offset of a row that was deleted for its age; -1 for none
      */
-    record State(String outboxId, String name, Bookmark next, long deletedOffset) {}
+    record State(String outboxId, String name, Bookmark next, long deletedOffset, boolean isPinned) {}
 
     /** @param offset 0 unless the row is sent */
     record Row(Key key, String stream, String message, long offset) {}
@@ -199,7 +199,8 @@ final class OutboxTable {
                 row.getString("name"),
                 lastEntry.read(
                         new Bookmark(row.getString("log_id"), row.getLong("next_offset")), row.getString("last_entry")),
-                row.getLong("deleted_offset"));
+                row.getLong("deleted_offset"),
+                row.getInt("format") == Schema.PINNED_FORMAT);
     }
 
     private static Optional<Row> row(ResultSet row) throws SQLException {

@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
  *
  * @param outboxId tells the receipts of another database that uses the same name
  * @param logId of the log that the receipt was appended to; a restored log inherits it
+ * @param isPinned whether the outbox is pinned, so that no other table may use its name
  */
-record Receipt(String outboxId, String logId, List<Key> rows) {
+record Receipt(String outboxId, String logId, boolean isPinned, List<Key> rows) {
 
     private static final Pattern ROW = Pattern.compile("([0-9]{1,18}):([0-9a-f]{1,32})(?::erase:([\\w.~:-]{1,200}))?");
 
@@ -53,7 +54,8 @@ record Receipt(String outboxId, String logId, List<Key> rows) {
             }
             rows.add(new Key(Long.parseLong(row.group(1)), row.group(2), Objects.toString(row.group(3), "")));
         }
-        return Optional.of(new Receipt(json.getString("outbox", ""), json.getString("log", ""), rows));
+        return Optional.of(new Receipt(
+                json.getString("outbox", ""), json.getString("log", ""), json.getBoolean("pinned", false), rows));
     }
 
     /** @throws IllegalArgumentException if a row has a tag or an id that no reader of the receipt would accept */
@@ -61,7 +63,10 @@ record Receipt(String outboxId, String logId, List<Key> rows) {
         return rows.stream()
                 .map(Receipt::text)
                 .collect(Collectors.joining(
-                        ",", "{\"outbox\":\"" + outboxId + "\",\"log\":\"" + logId + "\",\"rows\":[", "]}"));
+                        ",",
+                        "{\"outbox\":\"" + outboxId + "\",\"log\":\"" + logId + (isPinned ? "\",\"pinned\":true" : "\"")
+                                + ",\"rows\":[",
+                        "]}"));
     }
 
     private static String text(Key row) {

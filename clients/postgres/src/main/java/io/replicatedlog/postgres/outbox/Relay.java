@@ -265,6 +265,13 @@ public final class Relay implements Work {
             Optional<Receipt> own =
                     Receipt.of(entry).filter(receipt -> receipt.outboxId().equals(state.outboxId()));
             own.ifPresent(receipt -> rows.addAll(receipt.sent(entry.offset())));
+            if (own.isEmpty()
+                    && settings.pin() != Pin.MOVE
+                    && Receipt.of(entry).filter(Receipt::isPinned).isPresent()) {
+                throw new OperatorNeededException("Another table is pinned as the outbox " + settings.name()
+                        + " of this log; its receipt is at offset " + entry.offset() + ". Check the log's URL. If "
+                        + schema.table() + " has replaced that table, run the command once with --move-pin");
+            }
             if (own.isEmpty() && !hasNamedStranger) {
                 hasNamedStranger = true;
                 notes.accept("Ignoring offset " + entry.offset() + " of " + stream
@@ -371,6 +378,7 @@ public final class Relay implements Work {
         Receipt receipt = new Receipt(
                 state.outboxId(),
                 state.next().logId(),
+                state.isPinned(),
                 batch.rows().stream().map(Row::key).toList());
         AtomicAppend append = new AtomicAppend().inOrder().expect(stream, state.next());
         for (Row row : batch.rows()) {

@@ -154,6 +154,10 @@ final class RestoredLog {
                     + " that have no receipt there, add --resend "
                     + state.next().offset());
         }
+        // A recalled erasure goes first. So the rows that it has not deleted yet must not follow it.
+        update("""
+                UPDATE ${table} o SET log_offset = NULL FROM ${table} e
+                WHERE e.erases AND e.erased_at IS NULL AND e.place = 0 AND o.stream = e.stream AND NOT o.erases AND o.log_offset < e.log_offset""");
         // The receipts are in one order. So a log that has a later one once had those that it has trimmed or erased.
         resent = update(
                 """
