@@ -95,7 +95,9 @@ class HarmedFilesTest {
             nodes.settle();
             nodes.awaitEqualLogs();
 
-            assertWholeAfterPowerCut(nodes);
+            // An unforced write may have restored a shortened marker. The node then needs a refill.
+            nodes.nodes.forEach(Node::stopMachine);
+            assertWholeAfterStart(nodes);
         });
     }
 
