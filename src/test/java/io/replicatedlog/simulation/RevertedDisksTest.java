@@ -33,6 +33,9 @@ class RevertedDisksTest {
         forEachSeed(three -> {
             three.continueWithoutB(Node::kill);
             three.b.startIfDown();
+            assertThat(three.b.committed())
+                    .as("each batch has told B of the commit before it")
+                    .isGreaterThanOrEqualTo(three.entriesOfB.size() - 1);
             three.nodes.settle();
 
             three.assertBDiverged();
