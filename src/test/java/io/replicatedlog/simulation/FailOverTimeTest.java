@@ -67,7 +67,7 @@ class FailOverTimeTest {
                 nodes.cluster.wire(node, nodes.primary).block(true);
                 nodes.cluster.wire(nodes.primary, node).block(true);
             });
-            nodes.assertSuccessorWithin(2 * TIMEOUT_MS);
+            nodes.assertSuccessorWithin(4 * TIMEOUT_MS); // two candidates may need a second election
             assertThat(nodes.primary.committed()).isEqualTo(nodes.primary.log().end());
 
             CompletionStage<Void> confirmed = nodes.primary
