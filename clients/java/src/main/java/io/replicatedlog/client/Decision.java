@@ -10,13 +10,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** One call of {@link LogClient#decide}. Not thread-safe: the end of each request starts the next one. */
+/** One call of {@link LogClient#decide} or {@link Events#decide}. Not thread-safe: the end of each request starts the next one. */
 final class Decision {
 
     private static final int PAGE_ENTRIES = 10_000;
+
+    /** The longest pause grows by this time with each conflict, up to its limit. {@code clients/scenarios.txt} has that rule. */
+    private static final long PAUSE_STEP_MS = 5;
+
+    private static final long MAX_PAUSE_MS = 200;
 
     private final LogWriter writer;
     private final LogReader reader;
@@ -34,6 +40,11 @@ final class Decision {
 
     /** All streams are read up to this offset, so the function never sees half of an atomic append; -1 before a round's first page. */
     private long end = -1;
+
+    private int conflicts;
+
+    /** The application's stage, which the application may cancel or let time out. */
+    private CompletableFuture<?> given;
 
     Decision(
             LogWriter writer,
@@ -55,26 +66,68 @@ final class Decision {
         }
     }
 
+    /** Decides on the calling thread. */
+    Optional<Appended> run(Deadline deadline) {
+        while (true) {
+            for (Optional<String> unread = unread(); unread.isPresent(); unread = unread()) {
+                String stream = unread.get();
+                add(stream, deadline.read(() -> read(stream)));
+            }
+            Optional<AtomicAppend> append = decide();
+            try {
+                return append.map(decided -> deadline.change(() -> writer.append(decided, new AppendOptions())));
+            } catch (RefusedException e) {
+                if (!mustRepeat(e)) {
+                    throw e;
+                }
+                deadline.read(this::pause);
+            }
+        }
+    }
+
+    /** Decides on the client's executor. */
     CompletionStage<Optional<Appended>> start() {
+        CompletionStage<Optional<Appended>> stage = reader.stage(result);
+        given = stage.toCompletableFuture();
         proceed();
-        return reader.stage(result);
+        return stage;
     }
 
     private void proceed() {
-        entries.keySet().stream()
-                .filter(stream -> end < 0 || next.get(stream) < end)
-                .findFirst()
-                .ifPresentOrElse(this::read, this::decide);
+        if (!given.isDone()) {
+            unread().ifPresentOrElse(
+                            stream -> read(stream)
+                                    .thenAccept(page -> {
+                                        add(stream, page);
+                                        proceed();
+                                    })
+                                    .exceptionally(this::fail),
+                            () -> decide().filter(any -> !given.isDone())
+                                    .ifPresentOrElse(this::append, () -> result.complete(Optional.empty())));
+        }
     }
 
-    private void read(String stream) {
-        new Feed(reader, Selection.of(stream))
-                .read(new Bookmark(logId, next.get(stream)).withLastEntry(last), PAGE_ENTRIES, Level.LINEARIZABLE)
-                .thenAccept(page -> {
-                    add(stream, page);
-                    proceed();
-                })
-                .exceptionally(this::fail);
+    private void append(AtomicAppend append) {
+        writer.append(append, new AppendOptions()).whenComplete((appended, failure) -> {
+            if (failure == null) {
+                result.complete(Optional.of(appended));
+            } else if (mustRepeat(failure)) {
+                pause().thenRun(this::proceed).exceptionally(this::fail);
+            } else {
+                fail(failure);
+            }
+        });
+    }
+
+    private Optional<String> unread() {
+        return entries.keySet().stream()
+                .filter(stream -> end < 0 || next.get(stream) < end)
+                .findFirst();
+    }
+
+    private CompletionStage<FeedPage> read(String stream) {
+        return new Feed(reader, Selection.of(stream))
+                .read(new Bookmark(logId, next.get(stream)).withLastEntry(last), PAGE_ENTRIES, Level.LINEARIZABLE);
     }
 
     private void add(String stream, FeedPage page) {
@@ -90,32 +143,33 @@ final class Decision {
         next.merge(stream, known.next().offset(), Math::max);
     }
 
-    private void decide() {
+    /** @return empty if the function has no message */
+    private Optional<AtomicAppend> decide() {
         Map<String, List<FeedEvent.Entry>> copies = new LinkedHashMap<>();
         entries.forEach((stream, all) -> copies.put(stream, List.copyOf(all)));
         AtomicAppend append = decision.apply(copies);
         if (append.messageCount() == 0) {
-            result.complete(Optional.empty());
-            return;
+            return Optional.empty();
         }
         for (String stream : entries.keySet()) {
             append = append.expect(stream, new Bookmark(logId, end).withLastEntry(last));
         }
-        writer.append(append, new AppendOptions())
-                .thenAccept(appended -> result.complete(Optional.of(appended)))
-                .exceptionally(this::repeatAfterConflict);
+        return Optional.of(append);
     }
 
-    private Void repeatAfterConflict(Throwable failure) {
+    private boolean mustRepeat(Throwable failure) {
         boolean isConflict = NoAnswer.unwrap(failure) instanceof RefusedException refused
                 && "end-moved".equals(refused.type())
                 && refused.stream().filter(entries::containsKey).isPresent();
-        if (!isConflict || isLate.getAsBoolean()) {
-            return fail(failure);
-        }
+        return isConflict && !isLate.getAsBoolean();
+    }
+
+    /** Begins the next round. Chance keeps rivals from meeting again. */
+    private CompletionStage<Void> pause() {
         end = -1;
-        proceed();
-        return null;
+        conflicts++;
+        return reader.pause(
+                ThreadLocalRandom.current().nextLong(1 + Math.min(MAX_PAUSE_MS, PAUSE_STEP_MS * conflicts)));
     }
 
     private Void fail(Throwable failure) {

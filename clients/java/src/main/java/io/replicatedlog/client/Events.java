@@ -1,40 +1,259 @@
 package io.replicatedlog.client;
 
-import io.replicatedlog.client.internal.events.EventParser;
-import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.client.internal.http.ProblemDocument;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
- * The events of one subscription: says what to request from a node, and converts the server-sent events of the answer.
+ * Typed events, with calls that block. Created by {@link LogClient#events}:
  *
- * <p>Not thread-safe.
+ * <pre>{@code
+ * Events<OrderEvent> orders = log.events(OrderEvent.class);
+ * orders.append("order-17", new Paid(1200)); // {"type":"paid","cents":1200}
+ * orders.decide("order-17", past -> isDue(past) ? List.of(new Shipped()) : List.of());
+ * orders.consume("billing", "order-*", entry -> bill(entry.data()));
+ * }</pre>
  *
- * @param <E> the type of the events that the subscriber receives
+ * <p><b>Failures.</b> A call throws the plain {@link LogException}. At its deadline or an interrupt, that is an {@link OutcomeUnknownException}
+ * if a change is under way, and otherwise an {@link UnavailableException}. The interrupt stays set. A message that is no event of
+ * these classes causes an {@link UnreadableEventException}.
+ *
+ * <p><b>Threads.</b> Immutable. The appends of many threads share requests. No append is part of a database's transaction.
  */
-interface Events<E> {
+public class Events<E> {
+    private static final AppendOptions OPTIONS = new AppendOptions();
+    private static final int PAGE_ENTRIES = 1_000;
 
-    /** Starts a connection. @return the request that continues after the last converted event */
-    NodeRequest startConnection();
+    private final LogClient log;
+    private final LogWriter writer;
+    private final LogReader reader;
+    private final EventClasses<E> classes;
+    private final Predicate<String> isIgnored;
 
-    /** @param logId the log whose events the node sends; empty if the node has not named it */
-    default void opened(String logId) {}
-
-    /**
-     * @return the events to deliver
-     * @throws LogReplacedException if the subscription cannot continue in the node's log
-     */
-    List<E> receive(EventParser.Event event);
-
-    /** Returns whether the client must replace the connection by another one to the same node. */
-    default boolean mustReconnect() {
-        return false;
+    Events(LogClient log, LogWriter writer, LogReader reader, EventClasses<E> classes, Predicate<String> isIgnored) {
+        this.log = log;
+        this.writer = writer;
+        this.reader = reader;
+        this.classes = classes;
+        this.isIgnored = isIgnored;
     }
 
-    /** Returns the length of an event's message; 0 if it has none. */
-    int characters(E event);
+    /** For mocks, which override every method that is called. */
+    protected Events() {
+        this(null, null, null, null, null);
+    }
 
-    /** Returns whether the next connection must only find out what has become of a stream's entry at offset 0. */
-    default boolean asksStart() {
-        return false;
+    /** Returns these events with a shorter deadline for each call. Default: the {@linkplain LogClientBuilder#timeout time-out} of the client. */
+    public Events<E> timeout(Duration limit) {
+        if (limit.toMillis() < 1) {
+            throw new IllegalArgumentException("Invalid time-out " + limit + ": expected 1 ms or more");
+        }
+        return new Events<>(log, writer, reader.withTimeout(limit.toMillis()), classes, isIgnored);
+    }
+
+    /** Returns these events, which skip the given types for which they have no class. {@code "*"} stands for all such types. */
+    public Events<E> ignoring(String... types) {
+        List<String> named = List.of(types);
+        return new Events<>(
+                log, writer, reader, classes, isIgnored.or(type -> named.contains(type) || named.contains("*")));
+    }
+
+    /** Appends an event, and returns once a majority of the nodes has stored it. */
+    public Appended append(String stream, E event) {
+        return append(stream, event, OPTIONS);
+    }
+
+    /** Appends an event with a key, a condition on its stream, or another write concern. */
+    public Appended append(String stream, E event, AppendOptions options) {
+        return deadline().change(() -> log.stream(stream).append(toMessage(event), options));
+    }
+
+    /** Appends all events, or none. The result has the offset of the first one. */
+    public Appended appendAll(String stream, List<? extends E> events) {
+        return appendAll(Map.of(stream, events));
+    }
+
+    /** Appends all events of several streams, or none. */
+    public Appended appendAll(Map<String, ? extends List<? extends E>> events) {
+        return deadline().change(() -> log.appendAll(atomic(events)));
+    }
+
+    /**
+     * Reads a stream, and appends the events that a function returns. If another writer was faster, it decides again, as
+     * {@link LogClient#decide} does. The function runs on the caller's thread, and so in the caller's transaction. The append does not.
+     *
+     * @return empty if the function has returned no event
+     */
+    public Optional<Appended> decide(String stream, Function<List<E>, List<? extends E>> decision) {
+        return decide(stream, new DecideOptions(), decision);
+    }
+
+    /** Decides like {@link #decide(String, Function)}, with options. */
+    public Optional<Appended> decide(
+            String stream, DecideOptions options, Function<List<E>, List<? extends E>> decision) {
+        return decideAll(List.of(stream), options, past -> Map.of(stream, decision.apply(past.get(stream))));
+    }
+
+    /** Decides like {@link #decide(String, Function)} from up to 64 streams. The function returns the new events of each stream. */
+    public Optional<Appended> decideAll(
+            List<String> streams,
+            DecideOptions options,
+            Function<Map<String, List<E>>, Map<String, ? extends List<? extends E>>> decision) {
+        return new Decision(writer, reader, streams, options, entries -> {
+                    Map<String, List<E>> past = new LinkedHashMap<>();
+                    entries.forEach((stream, all) ->
+                            past.put(stream, typed(all).map(StoredEvent::data).toList()));
+                    return atomic(decision.apply(past));
+                })
+                .run(deadline());
+    }
+
+    /**
+     * Returns all events of one stream, as {@link #decide} sees them.
+     *
+     * @throws RefusedException of the type {@code trimmed} or {@code erased} if the stream has lost events
+     */
+    public List<E> history(String stream) {
+        List<E> all = new ArrayList<>();
+        decide(stream, past -> {
+            all.addAll(past);
+            return List.of();
+        });
+        return List.copyOf(all);
+    }
+
+    /** Reads what the log still has of a stream or a prefix, like {@link #read(String, Bookmark)}. */
+    public Stream<StoredEvent<E>> read(String streams) {
+        return read(streams, Bookmark.START);
+    }
+
+    /** Reads a stream or a prefix up to its present end, without the erased events. Further pages are read on demand, each with a deadline of its own. */
+    public Stream<StoredEvent<E>> read(String streams, Bookmark from) {
+        Feed feed = feed(streams);
+        Function<Bookmark, FeedPage> pages =
+                place -> deadline().read(() -> feed.read(place, PAGE_ENTRIES, Level.LINEARIZABLE));
+        FeedPage first = pages.apply(from);
+        return Stream.iterate(
+                        first,
+                        Objects::nonNull,
+                        page -> page.next().offset() < first.committed() ? pages.apply(page.next()) : null)
+                .flatMap(page -> typed(page.entries()));
+    }
+
+    /** Reads the newest events of a stream or a prefix, the newest first. */
+    public List<StoredEvent<E>> readNewest(String streams, int limit) {
+        Feed feed = feed(streams);
+        Deadline deadline = deadline();
+        int most = Math.min(limit, PAGE_ENTRIES);
+        return Stream.iterate(
+                        deadline.read(() -> feed.readNewest(most, Level.LINEARIZABLE)),
+                        Objects::nonNull,
+                        page -> page.hasMore()
+                                ? deadline.read(() -> feed.readBefore(page.next(), most, Level.LINEARIZABLE))
+                                : null)
+                .flatMap(page -> typed(page.entries()))
+                .limit(limit)
+                .toList();
+    }
+
+    /**
+     * Passes each event from a bookmark on to a handler, in the background, as {@link Feed#follow(Bookmark, Consumer)} does. The follower
+     * {@linkplain Follower#ended ends} at an unreadable event, and with a {@link RefusedException} if a trim overtakes it.
+     */
+    public Follower follow(String streams, Bookmark from, Consumer<? super StoredEvent<E>> handler) {
+        AtomicBoolean hasPlace = new AtomicBoolean(from.offset() >= 0);
+        return log.feed(streams).follow(from, event -> {
+            if (hasPlace.getAndSet(true) && event instanceof FeedEvent.Trimmed) {
+                long start = event.bookmark().offset();
+                throw new RefusedException(new ProblemDocument(
+                        0,
+                        "trimmed",
+                        "Events below offset " + start + " were trimmed before they were read",
+                        true,
+                        start,
+                        -1,
+                        ""));
+            }
+            if (event instanceof FeedEvent.Entry entry) {
+                typed(List.of(entry)).forEach(handler);
+            }
+        });
+    }
+
+    /** Starts a consumer in the background, as {@link LogClient#consume} does. An unreadable event fails like one whose handler throws. */
+    public LogConsumer consume(String name, String streams, EventHandler<E> handler) {
+        return consume(name, streams, new ConsumerOptions(), handler);
+    }
+
+    /** Starts a consumer with options. */
+    public LogConsumer consume(String name, String streams, ConsumerOptions options, EventHandler<E> handler) {
+        Objects.requireNonNull(handler, "handler");
+        return log.consume(name, streams, options, entry -> {
+            Optional<E> event =
+                    entry.erasure() ? Optional.empty() : toEvent(entry.message(), entry.offset(), entry.stream());
+            if (event.isPresent() || entry.erasure()) {
+                handler.handle(new DeliveredEvent<>(event, entry, this));
+            }
+        });
+    }
+
+    /** Erases what a stream or a prefix has so far, as {@link LogClient#erase(String, String)} does. */
+    public Erased erase(String streams, String reason) {
+        return deadline().change(() -> log.erase(streams, reason));
+    }
+
+    /**
+     * Returns the message of an event, as for a row of an outbox.
+     *
+     * @throws IllegalArgumentException if the mapper cannot write the event as a JSON object
+     */
+    public String toMessage(E event) {
+        return classes.toMessage(event);
+    }
+
+    /** Returns the event of a message; empty for an {@linkplain #ignoring ignored} type. */
+    public Optional<E> toEvent(String message) {
+        return classes.toEvent(message, isIgnored, () -> "The message");
+    }
+
+    private Optional<E> toEvent(String message, long offset, String stream) {
+        return classes.toEvent(message, isIgnored, () -> "Entry " + offset + " of " + stream);
+    }
+
+    private Stream<StoredEvent<E>> typed(List<FeedEvent.Entry> entries) {
+        return entries.stream()
+                .flatMap(entry -> toEvent(entry.message(), entry.offset(), entry.stream())
+                        .map(event -> new StoredEvent<>(event, entry))
+                        .stream());
+    }
+
+    private AtomicAppend atomic(Map<String, ? extends List<? extends E>> events) {
+        AtomicAppend append = new AtomicAppend();
+        for (var stream : events.entrySet()) {
+            append = append.addAll(
+                    stream.getKey(),
+                    stream.getValue().stream().map(this::toMessage).toList());
+        }
+        return append;
+    }
+
+    private Feed feed(String streams) {
+        return new Feed(reader, Selection.of(streams));
+    }
+
+    private Deadline deadline() {
+        return new Deadline(reader.timeoutMs());
     }
 }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  *
  * <p>Not thread-safe.
  */
-final class FeedEvents implements Events<FeedEvent> {
+final class FeedEvents implements Subscribed<FeedEvent> {
 
     private final Selection selection;
     private final Consumer<Position> passed;

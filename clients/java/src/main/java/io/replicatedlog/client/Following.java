@@ -52,7 +52,7 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
 
     private final Nodes nodes;
     private final long timeoutMs;
-    private final Events<E> source;
+    private final Subscribed<E> source;
     private final Flow.Subscriber<? super E> subscriber;
     private final Executor callbacks;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
@@ -118,7 +118,11 @@ final class Following<E> implements Flow.Subscription, EventConnection.Listener 
      * @param callbacks runs the subscriber, one signal after another
      */
     Following(
-            Nodes nodes, Events<E> source, long timeoutMs, Flow.Subscriber<? super E> subscriber, Executor callbacks) {
+            Nodes nodes,
+            Subscribed<E> source,
+            long timeoutMs,
+            Flow.Subscriber<? super E> subscriber,
+            Executor callbacks) {
         this.nodes = nodes;
         this.timeoutMs = timeoutMs;
         this.source = source;

@@ -27,7 +27,7 @@ import java.util.function.Function;
  * A client of the replicated log: appends messages, and reads and follows the log. The log stores each message once and
  * in the order of the appends, even if nodes fail meanwhile.
  *
- * <p><b>Threads.</b> Thread-safe. Only {@link #close} and {@link Feed#readPages} block, and a pending request occupies no thread. Callbacks,
+ * <p><b>Threads.</b> Thread-safe. Only {@link #events}, {@link #close} and {@link Feed#readPages} block, and a pending request occupies no thread. Callbacks,
  * which are the dependent actions of the returned stages, run on the {@linkplain LogClientBuilder#executor executor} of
  * the client, one after another, in the order of the log. A callback may block, and may wait for other stages of the
  * client.
@@ -58,14 +58,21 @@ public class LogClient implements AutoCloseable {
     private final LogReader reader;
     private final ConsumerInstances consumers;
     private final Runnable stopThreads;
+    private final Optional<EventMapper> mapper;
 
     /** Creates a client that starts no consumers. */
     LogClient(LogWriter writer, LogReader reader, Runnable stopThreads) {
-        this(writer, reader, new ConsumerInstances(null, null, false), stopThreads);
+        this(writer, reader, new ConsumerInstances(null, null, false), stopThreads, Optional.empty());
     }
 
     /** @param stopThreads stops the threads of the client */
-    LogClient(LogWriter writer, LogReader reader, ConsumerInstances consumers, Runnable stopThreads) {
+    LogClient(
+            LogWriter writer,
+            LogReader reader,
+            ConsumerInstances consumers,
+            Runnable stopThreads,
+            Optional<EventMapper> mapper) {
+        this.mapper = mapper;
         this.consumers = consumers;
         this.writer = writer;
         this.reader = reader;
@@ -110,6 +117,22 @@ public class LogClient implements AutoCloseable {
         return builder(urls.strip().split("\\s*,\\s*"))
                 .credentialsFromEnvironment()
                 .build();
+    }
+
+    /**
+     * Returns the blocking, typed calls of this client. Sends no request.
+     *
+     * @param type a sealed interface, whose records or classes are the events; or a single such class
+     * @throws IllegalArgumentException if the classes cannot be listed, or two of them have one {@linkplain EventType type}
+     * @throws IllegalStateException if the client has no {@linkplain LogClientBuilder#mapper mapper}, and finds none
+     */
+    public <E> Events<E> events(Class<E> type) {
+        return new Events<>(
+                this,
+                writer,
+                reader,
+                new EventClasses<>(type, () -> mapper.orElseGet(() -> DefaultMappers.FOR_CLASS.get(type))),
+                any -> false);
     }
 
     /**
@@ -203,7 +226,8 @@ public class LogClient implements AutoCloseable {
      *         : new AtomicAppend());
      * }</pre>
      *
-     * @param decision gets the entries of each stream, and runs on the client's executor
+     * @param decision gets the entries of each stream, and runs on the client's executor, outside of the caller's transaction. It is not called once the
+     *     returned stage is cancelled or has timed out. {@link Events#decide} runs on the caller's thread
      * @return empty if the function's append has no message. Completes exceptionally with a {@link RefusedException} of the type
      *     {@code trimmed} or {@code erased} if a stream has lost entries, and with the function's exception
      * @throws IllegalArgumentException if there is no stream, or the options name another one

@@ -48,6 +48,7 @@ public final class LogClientBuilder {
     private int maxMessages = 100_000;
     private long maxBytes = 64L * 1024 * 1024;
     private boolean endsAfterFailure;
+    private Optional<EventMapper> mapper = Optional.empty();
 
     LogClientBuilder(String... nodes) {
         this.nodes = NodeUrls.parse(nodes);
@@ -117,6 +118,12 @@ public final class LogClientBuilder {
      */
     public LogClientBuilder executor(Executor threads) {
         executor = threads;
+        return this;
+    }
+
+    /** Sets the conversion of {@linkplain LogClient#events typed events}. Default: a new mapper of Jackson 3, Jackson 2 or JSON Binding, whichever is found first. */
+    public LogClientBuilder mapper(EventMapper conversion) {
+        mapper = Optional.of(conversion);
         return this;
     }
 
@@ -216,7 +223,8 @@ public final class LogClientBuilder {
                     transport.close();
                     time.close();
                     own.close();
-                });
+                },
+                mapper);
     }
 
     /**

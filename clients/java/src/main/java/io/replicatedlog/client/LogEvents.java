@@ -11,7 +11,7 @@ import java.util.List;
  * @param path where the nodes send the entries
  * @param delivered the entries that the subscriber already has
  */
-record LogEvents(String path, Delivered delivered, Level level) implements Events<LogEvent> {
+record LogEvents(String path, Delivered delivered, Level level) implements Subscribed<LogEvent> {
 
     @Override
     public NodeRequest startConnection() {

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -29,11 +30,11 @@ final class LogReader {
     private final Consumer<Position> witness;
 
     /** Cancels the pending reads and the open subscriptions; one task for each. */
-    private final Set<Runnable> cancellations = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> cancellations;
 
-    private final Set<Call> pendingReads = ConcurrentHashMap.newKeySet();
+    private final Set<Call> pendingReads;
 
-    private volatile boolean isClosed;
+    private final AtomicBoolean isClosed;
 
     /**
      * @param nodes the nodes for reads. Appends have their own route, which leads to the primary
@@ -50,6 +51,38 @@ final class LogReader {
         this.nodes = nodes;
         this.completions = completions;
         this.timeoutMs = timeoutMs;
+        this.cancellations = ConcurrentHashMap.newKeySet();
+        this.pendingReads = ConcurrentHashMap.newKeySet();
+        this.isClosed = new AtomicBoolean();
+    }
+
+    private LogReader(LogReader other, long timeoutMs) {
+        this.witness = other.witness;
+        this.nodes = other.nodes;
+        this.completions = other.completions;
+        this.timeoutMs = timeoutMs;
+        this.cancellations = other.cancellations;
+        this.pendingReads = other.pendingReads;
+        this.isClosed = other.isClosed;
+    }
+
+    /** Returns a reader that is closed together with this one. */
+    LogReader withTimeout(long limitMs) {
+        return new LogReader(this, limitMs);
+    }
+
+    long timeoutMs() {
+        return timeoutMs;
+    }
+
+    /** Returns a stage that completes after a time, or at the close. */
+    CompletionStage<Void> pause(long ms) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        cancelOnClose(over, () -> over.complete(null));
+        if (!over.isDone()) {
+            nodes.time().after(ms, () -> over.complete(null));
+        }
+        return stage(over);
     }
 
     void passed(Position entry) {
@@ -97,17 +130,17 @@ final class LogReader {
     }
 
     /** @param events creates the starting point of each subscriber */
-    <E> Flow.Publisher<E> publisher(Supplier<Events<E>> events) {
+    <E> Flow.Publisher<E> publisher(Supplier<Subscribed<E>> events) {
         return subscriber -> subscribe(events.get(), Objects.requireNonNull(subscriber, "subscriber"));
     }
 
-    <E> Follower follow(Events<E> events, Consumer<? super E> handler) {
+    <E> Follower follow(Subscribed<E> events, Consumer<? super E> handler) {
         HandlerSubscriber<E> subscriber = new HandlerSubscriber<>(handler);
         subscribe(events, subscriber).thenRun(subscriber::onComplete);
         return subscriber;
     }
 
-    private <E> CompletableFuture<Void> subscribe(Events<E> events, Flow.Subscriber<? super E> subscriber) {
+    private <E> CompletableFuture<Void> subscribe(Subscribed<E> events, Flow.Subscriber<? super E> subscriber) {
         Following<E> following = new Following<>(
                 nodes, events, timeoutMs, subscriber, completions.get().callbacks()::enqueue);
         CompletableFuture<Void> ended = following.start();
@@ -117,14 +150,14 @@ final class LogReader {
 
     /** Ends all reads and subscriptions, also those that start later. */
     void close() {
-        isClosed = true;
+        isClosed.set(true);
         cancellations.forEach(Runnable::run);
     }
 
     private void cancelOnClose(CompletableFuture<?> pending, Runnable cancellation) {
         cancellations.add(cancellation);
         pending.whenComplete((any, failure) -> cancellations.remove(cancellation));
-        if (isClosed) {
+        if (isClosed.get()) {
             cancellation.run();
         }
     }

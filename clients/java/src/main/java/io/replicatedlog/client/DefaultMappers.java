@@ -1,0 +1,76 @@
+package io.replicatedlog.client;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.util.List;
+
+/** Finds a mapper for an application that has given none. It uses reflection, so that the client depends on none of them. Thread-safe. */
+final class DefaultMappers extends ClassValue<EventMapper> {
+    /** By the class of the events, whose loader knows the application's libraries. */
+    static final DefaultMappers FOR_CLASS = new DefaultMappers();
+
+    private interface Library {
+        EventMapper in(ClassLoader loader) throws ReflectiveOperationException;
+    }
+
+    private DefaultMappers() {}
+
+    @Override
+    protected EventMapper computeValue(Class<?> events) {
+        IllegalStateException missing = new IllegalStateException(
+                "Typed events need Jackson or JSON Binding. Add jackson-databind or yasson, or give the builder a mapper");
+        for (Library library :
+                List.<Library>of(DefaultMappers::jackson3, DefaultMappers::jackson2, DefaultMappers::jsonBinding)) {
+            try {
+                return library.in(events.getClassLoader());
+            } catch (ReflectiveOperationException | LinkageError e) {
+                missing.addSuppressed(e);
+            }
+        }
+        throw missing;
+    }
+
+    private static EventMapper jackson3(ClassLoader loader) throws ReflectiveOperationException {
+        Class<?> type = Class.forName("tools.jackson.databind.ObjectMapper", true, loader);
+        return of(type, type.getConstructor().newInstance(), "writeValueAsString", "readValue");
+    }
+
+    /** As the other two do by default, it ignores unknown members, and writes times as text. */
+    private static EventMapper jackson2(ClassLoader loader) throws ReflectiveOperationException {
+        Class<?> type = Class.forName("com.fasterxml.jackson.databind.ObjectMapper", true, loader);
+        Object mapper = type.getMethod("findAndRegisterModules")
+                .invoke(type.getConstructor().newInstance());
+        disable(mapper, "DeserializationFeature", "FAIL_ON_UNKNOWN_PROPERTIES");
+        disable(mapper, "SerializationFeature", "WRITE_DATES_AS_TIMESTAMPS");
+        return of(type, mapper, "writeValueAsString", "readValue");
+    }
+
+    private static void disable(Object mapper, String kind, String feature) throws ReflectiveOperationException {
+        Class<?> type = mapper.getClass();
+        Class<?> features = Class.forName(type.getPackageName() + '.' + kind, true, type.getClassLoader());
+        type.getMethod("disable", features)
+                .invoke(mapper, features.getField(feature).get(null));
+    }
+
+    private static EventMapper jsonBinding(ClassLoader loader) throws ReflectiveOperationException {
+        Method create =
+                Class.forName("jakarta.json.bind.JsonbBuilder", true, loader).getMethod("create");
+        return of(create.getReturnType(), create.invoke(null), "toJson", "fromJson");
+    }
+
+    private static EventMapper of(Class<?> type, Object mapper, String writes, String reads)
+            throws NoSuchMethodException {
+        Method write = type.getMethod(writes, Object.class);
+        Method read = type.getMethod(reads, String.class, Class.class);
+        return new EventMapper(
+                event -> (String) call(mapper, write, event), (json, target) -> call(mapper, read, json, target));
+    }
+
+    private static Object call(Object mapper, Method method, Object... arguments) throws IOException {
+        try {
+            return method.invoke(mapper, arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException(String.valueOf(e.getCause()), e);
+        }
+    }
+}
