@@ -19,6 +19,8 @@ COPY clients/postgres/pom.xml clients/postgres/
 COPY clients/cli/pom.xml clients/cli/
 COPY clients/connector/pom.xml clients/connector/
 COPY clients/junit/pom.xml clients/junit/
+COPY clients/quarkus/pom.xml clients/quarkus/
+COPY clients/spring/pom.xml clients/spring/
 COPY examples/ examples/
 ENV BUILD_SERVER="mvn -q -B -pl server -am -Dquick -Dmaven.test.skip -Dmaven.antrun.skip"
 RUN $BUILD_SERVER prepare-package && mvn -q -B -N liberty:install-server

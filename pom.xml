@@ -19,6 +19,8 @@
     <module>clients/cli</module>
     <module>clients/connector</module>
     <module>clients/junit</module>
+    <module>clients/quarkus</module>
+    <module>clients/spring</module>
     <module>examples/shop/orders</module>
     <module>examples/shop/billing</module>
     <!-- The last one, because its tests run the others. -->
@@ -50,6 +52,9 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.23.0</jackson.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
+    <spring-boot-3.version>3.5.16</spring-boot-3.version>
+    <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <micrometer.version>1.16.9</micrometer.version>
     <h2.version>2.5.252</h2.version>
     <uplot.version>1.6.30</uplot.version>
     <!-- That of the runtime, which wins where telemetry is on. -->
@@ -83,6 +88,7 @@
     <microshed.version>0.9.2</microshed.version>
     <jimfs.version>1.3.1</jimfs.version>
     <parsson.version>1.1.9</parsson.version>
+    <jackson-3.version>3.3.0</jackson-3.version>
     <yasson.version>3.0.4</yasson.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.5</snakeyaml.version>

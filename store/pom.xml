@@ -42,6 +42,7 @@
   </dependencies>
 
   <build>
+    <finalName>replicated-log-store</finalName>
     <plugins>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>

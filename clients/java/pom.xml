@@ -69,6 +69,25 @@
       <scope>provided</scope>
     </dependency>
 
+    <!-- The mappers of typed events, which the client finds by reflection. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse</groupId>
+      <artifactId>yasson</artifactId>
+      <version>${yasson.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The tests of Reactive Streams, which TestNG runs. Beside it AssertJ's assumptions end a test with an error: take those of JUnit. -->
     <dependency>
       <groupId>org.reactivestreams</groupId>

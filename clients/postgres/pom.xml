@@ -14,7 +14,7 @@
   <artifactId>replicated-log-postgres</artifactId>
 
   <name>Replicated Log beside PostgreSQL</name>
-  <description>The work of the commands outbox and mirror. The server's module puts it into replicated-log.jar.</description>
+  <description>The outbox and the mirror, for the commands and for services.</description>
 
   <properties>
     <source.folder>src</source.folder>
@@ -37,13 +37,12 @@
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <version>${postgresql.version}</version>
-      <exclusions>
-        <!-- Only annotations. -->
-        <exclusion>
-          <groupId>org.checkerframework</groupId>
-          <artifactId>checker-qual</artifactId>
-        </exclusion>
-      </exclusions>
+      <!-- Only the commands connect by themselves. A service has its own driver. -->
+      <optional>true</optional>
     </dependency>
   </dependencies>
+
+  <build>
+    <finalName>replicated-log-postgres</finalName>
+  </build>
 </project>

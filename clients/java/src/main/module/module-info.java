@@ -4,7 +4,11 @@ module io.replicatedlog.client {
     requires java.net.http;
     requires transitive jakarta.json;
 
+    // For applications with a database.
+    requires static java.sql;
+
     // For io.replicatedlog.client.cdi alone.
+    requires static java.naming;
     requires static jakarta.annotation;
     requires static jakarta.cdi;
     requires static jakarta.concurrency;
@@ -14,6 +18,9 @@ module io.replicatedlog.client {
     exports io.replicatedlog.client;
     exports io.replicatedlog.client.cdi;
     exports io.replicatedlog.client.consumer;
+    exports io.replicatedlog.client.service;
+
+    uses io.replicatedlog.client.service.TableJob.Source;
 
     opens io.replicatedlog.client.cdi; // injection into private fields
 }

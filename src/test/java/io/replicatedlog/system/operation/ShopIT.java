@@ -243,7 +243,7 @@ class ShopIT {
         }
         cook(new Recipe(
                 place + "; curl -s http://localhost:8180/orders/gone",
-                "exists already\nEvents of the order are erased, so its state is unknown"));
+                "exists already\n…order-gone has erased entries, so its state is unknown…"));
         cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/next; ship next", "placed\nshipped"));
         assertThat(run(seal + "; " + audit.formatted("verify") + urls))
                 .containsPattern(

@@ -22,14 +22,8 @@ import picocli.CommandLine.Option;
 /** A command that works between the log and a table of PostgreSQL. */
 abstract class DatabaseCommand implements Callable<Integer> {
 
-    /** An outage of the log is named after this time. */
-    private static final int TIMEOUT_SECONDS = 10;
-
     /** A read waits a second for entries. */
     private static final Duration MIN_TIMEOUT = Duration.ofSeconds(2);
-
-    /** The highest limit that a node can have. */
-    private static final int MAX_MESSAGE_BYTES = 32 << 20;
 
     final Shell shell;
 
@@ -78,13 +72,13 @@ abstract class DatabaseCommand implements Callable<Integer> {
         }
         BiFunction<LogClient, Database, Work> work = work(schema);
         DatabaseAddress address = valid(() -> new DatabaseAddress(url, shell.environment()));
-        Duration timeout = connection.timeout(TIMEOUT_SECONDS);
+        Duration timeout = connection.timeout(Run.TIMEOUT_SECONDS);
         shell.ending().reached(afterSignal());
         try (Database database = new Database(address);
                 LogClient log = connection
                         .client()
                         .timeout(timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout)
-                        .maxMessageBytes(MAX_MESSAGE_BYTES)
+                        .maxMessageBytes(Run.MAX_MESSAGE_BYTES)
                         .build()) {
             new Run(database, isOnce, shell::note)
                     .of(work.apply(log, database), Optional.of(schema).filter(any -> creates));

@@ -64,7 +64,12 @@ final class IncomingChannel implements Subscription {
     }
 
     private CompletionStage<Void> deliver(Delivery entry) {
-        EntryMessage message = new EntryMessage(entry, decode(entry), new CompletableFuture<>());
+        Optional<?> payload = decode(entry);
+        if (payload.isEmpty()) {
+            request(1);
+            return CompletableFuture.completedStage(null);
+        }
+        EntryMessage message = new EntryMessage(entry, payload.get(), new CompletableFuture<>());
         synchronized (signals) {
             try {
                 subscriber.onNext(message);
@@ -80,7 +85,7 @@ final class IncomingChannel implements Subscription {
         return message.outcome();
     }
 
-    private Object decode(Delivery entry) {
+    private Optional<?> decode(Delivery entry) {
         try {
             return settings.decoder().apply(entry);
         } catch (RuntimeException | Error e) {

@@ -4,7 +4,9 @@ import static jakarta.enterprise.event.Reception.IF_EXISTS;
 import static jakarta.interceptor.Interceptor.Priority.LIBRARY_AFTER;
 import static jakarta.interceptor.Interceptor.Priority.LIBRARY_BEFORE;
 
+import io.replicatedlog.client.EventMapper;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.cdi.ApplicationBeans;
 import io.replicatedlog.client.cdi.ApplicationExecutor;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -13,18 +15,17 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Shutdown;
 import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
-import jakarta.json.bind.Jsonb;
-import jakarta.json.bind.JsonbBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.reactive.messaging.Message;
 import org.eclipse.microprofile.reactive.messaging.spi.Connector;
@@ -67,18 +68,28 @@ public class LogConnector implements IncomingConnectorFactory, OutgoingConnector
     private ApplicationExecutor executor;
 
     @Inject
-    private Emitters emitters;
+    private BeanManager container;
 
-    private Jsonb jsonb;
+    /** Empty on a platform without portable extensions. */
+    private Optional<Emitters> emitters;
+
+    private Optional<JsonBinding> binding;
+    private Payloads payloads;
 
     @PostConstruct
     void open() {
-        jsonb = JsonbBuilder.create();
+        ApplicationBeans beans = new ApplicationBeans(container);
+        emitters = beans.find(Emitters.class);
+        binding = JsonBinding.ofPlatform();
+        Map<Class<?>, EventMapper> found = new ConcurrentHashMap<>();
+        payloads = new Payloads(type ->
+                binding.map(JsonBinding::mapper).orElseGet(() -> found.computeIfAbsent(type, beans::mapperFor)));
     }
 
     @Override
     public PublisherBuilder<? extends Message<?>> getPublisherBuilder(Config config) {
-        IncomingSettings settings = IncomingSettings.read(attributes(INCOMING_PREFIX, config), consumers, log, jsonb);
+        IncomingSettings settings =
+                IncomingSettings.read(attributes(INCOMING_PREFIX, config), consumers, log, payloads);
         consumers.add(settings.consumer());
         return ReactiveStreams.<Message<Object>>fromPublisher(subscriber -> {
             IncomingChannel channel = new IncomingChannel(settings, subscriber, executor);
@@ -90,7 +101,7 @@ public class LogConnector implements IncomingConnectorFactory, OutgoingConnector
 
     @Override
     public SubscriberBuilder<? extends Message<?>, Void> getSubscriberBuilder(Config config) {
-        OutgoingChannel channel = new OutgoingChannel(attributes(OUTGOING_PREFIX, config), log, jsonb, executor);
+        OutgoingChannel channel = new OutgoingChannel(attributes(OUTGOING_PREFIX, config), log, payloads, executor);
         outgoing.add(channel);
         return ReactiveStreams.fromSubscriber(channel);
     }
@@ -112,16 +123,12 @@ public class LogConnector implements IncomingConnectorFactory, OutgoingConnector
 
     void stopOutgoing(@Observes(notifyObserver = IF_EXISTS) @Priority(LIBRARY_AFTER) Shutdown event) {
         Instant end = Instant.now().plus(STOP_LIMIT);
-        outgoing.forEach(
-                channel -> channel.stop(emitters.feed(channel.channel()), Duration.between(Instant.now(), end)));
+        outgoing.forEach(channel -> channel.stop(
+                emitters.filter(all -> all.feed(channel.channel())).isPresent(), Duration.between(Instant.now(), end)));
     }
 
     @PreDestroy
     void close() {
-        try {
-            jsonb.close();
-        } catch (Exception e) {
-            Logger.getLogger(LogConnector.class.getName()).log(Level.WARNING, "Cannot close JSON Binding", e);
-        }
+        binding.ifPresent(JsonBinding::close);
     }
 }

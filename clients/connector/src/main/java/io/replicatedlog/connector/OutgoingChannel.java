@@ -5,7 +5,6 @@ import static java.util.logging.Level.WARNING;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogStream;
-import jakarta.json.bind.Jsonb;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
@@ -16,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.reactive.messaging.Message;
 import org.reactivestreams.Subscriber;
@@ -36,7 +36,7 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
     private final String channel;
     private final LogStream stream;
     private final LogClient log;
-    private final Jsonb jsonb;
+    private final Function<Object, String> encoder;
     private final Executor executor;
 
     private final CompletableFuture<Subscription> subscription = new CompletableFuture<>();
@@ -47,11 +47,11 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
     private volatile boolean isStopping;
 
     /** Sends no request. */
-    OutgoingChannel(Attributes attributes, LogClient log, Jsonb jsonb, Executor executor) {
+    OutgoingChannel(Attributes attributes, LogClient log, Payloads payloads, Executor executor) {
         this.channel = attributes.channel();
         this.stream = attributes.stream(log::stream);
         this.log = log;
-        this.jsonb = jsonb;
+        this.encoder = payloads.encoder(attributes.settings(), log);
         this.executor = executor;
     }
 
@@ -132,7 +132,7 @@ final class OutgoingChannel implements Subscriber<Message<?>> {
     private CompletionStage<?> append(Object payload) {
         try {
             Objects.requireNonNull(payload, "The payload is null");
-            return stream.append(payload instanceof String text ? text : jsonb.toJson(payload));
+            return stream.append(encoder.apply(payload));
         } catch (RuntimeException | StackOverflowError e) { // for example too large, or an object that contains itself
             return CompletableFuture.failedStage(e);
         }

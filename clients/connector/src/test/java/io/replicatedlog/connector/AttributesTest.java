@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.client.consumer.ConsumerOptions;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -51,11 +52,14 @@ class AttributesTest {
     void shouldPassEachAttributeToTheConsumer() {
         assertThat(readIncoming(
                                 "orders",
-                                "consumer=a,attempts=2,lease-ms=3000,max-unacknowledged=1,pause-after=4,from=end")
+                                "consumer=a,attempts=2,lease-ms=3000,max-unacknowledged=1,pause-after=4,from=end,outage-on=java.io.IOException")
                         .options())
                 .usingRecursiveComparison()
                 .isEqualTo(new ConsumerOptions()
                         .onDemand()
+                        .outageOnJdbc()
+                        .outageOnLog()
+                        .outageOn(IOException.class)
                         .attempts(2)
                         .lease(Duration.ofSeconds(3))
                         .maxUnacknowledged(1)

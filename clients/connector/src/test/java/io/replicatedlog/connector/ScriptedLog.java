@@ -8,8 +8,6 @@ import io.replicatedlog.client.consumer.AsyncEntryHandler;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.LogConsumer;
-import jakarta.json.bind.Jsonb;
-import jakarta.json.bind.JsonbBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +19,8 @@ import java.util.concurrent.CompletionStage;
 /** A client whose answers and entries the test decides. Not thread-safe. */
 final class ScriptedLog extends LogClient {
 
-    static final Jsonb JSON = JsonbBuilder.create();
+    static final Payloads JSON =
+            new Payloads(any -> JsonBinding.ofPlatform().orElseThrow().mapper());
 
     /** Checks names, and sends no request. */
     private static final LogClient REAL = LogClient.of("http://127.0.0.1:1");

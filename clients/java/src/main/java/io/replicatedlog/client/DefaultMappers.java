@@ -3,11 +3,18 @@ package io.replicatedlog.client;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** Finds a mapper for an application that has given none. It uses reflection, so that the client depends on none of them. Thread-safe. */
 final class DefaultMappers extends ClassValue<EventMapper> {
     /** By the class of the events, whose loader knows the application's libraries. */
     static final DefaultMappers FOR_CLASS = new DefaultMappers();
+
+    private static final String JACKSON_3 = "tools.jackson.databind.ObjectMapper";
+    private static final String JACKSON_2 = "com.fasterxml.jackson.databind.ObjectMapper";
+    private static final String JSON_BINDING = "jakarta.json.bind.Jsonb";
 
     private interface Library {
         EventMapper in(ClassLoader loader) throws ReflectiveOperationException;
@@ -22,7 +29,7 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         for (Library library :
                 List.<Library>of(DefaultMappers::jackson3, DefaultMappers::jackson2, DefaultMappers::jsonBinding)) {
             try {
-                return library.in(events.getClassLoader());
+                return library.in(loaderOf(events));
             } catch (ReflectiveOperationException | LinkageError e) {
                 missing.addSuppressed(e);
             }
@@ -30,19 +37,38 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         throw missing;
     }
 
+    static EventMapper among(Function<Class<?>, Optional<?>> beans, Class<?> events) {
+        for (String name : List.of(JACKSON_3, JACKSON_2, JSON_BINDING)) {
+            try {
+                Class<?> type = Class.forName(name, false, loaderOf(events));
+                Optional<?> bean = beans.apply(type);
+                if (bean.isPresent()) {
+                    return of(type, bean.get());
+                }
+            } catch (ReflectiveOperationException e) {
+                // The application does not have this library.
+            }
+        }
+        return FOR_CLASS.get(events);
+    }
+
+    private static ClassLoader loaderOf(Class<?> type) {
+        return Objects.requireNonNullElse(type.getClassLoader(), DefaultMappers.class.getClassLoader());
+    }
+
     private static EventMapper jackson3(ClassLoader loader) throws ReflectiveOperationException {
-        Class<?> type = Class.forName("tools.jackson.databind.ObjectMapper", true, loader);
-        return of(type, type.getConstructor().newInstance(), "writeValueAsString", "readValue");
+        Class<?> type = Class.forName(JACKSON_3, true, loader);
+        return of(type, type.getConstructor().newInstance());
     }
 
     /** As the other two do by default, it ignores unknown members, and writes times as text. */
     private static EventMapper jackson2(ClassLoader loader) throws ReflectiveOperationException {
-        Class<?> type = Class.forName("com.fasterxml.jackson.databind.ObjectMapper", true, loader);
+        Class<?> type = Class.forName(JACKSON_2, true, loader);
         Object mapper = type.getMethod("findAndRegisterModules")
                 .invoke(type.getConstructor().newInstance());
         disable(mapper, "DeserializationFeature", "FAIL_ON_UNKNOWN_PROPERTIES");
         disable(mapper, "SerializationFeature", "WRITE_DATES_AS_TIMESTAMPS");
-        return of(type, mapper, "writeValueAsString", "readValue");
+        return of(type, mapper);
     }
 
     private static void disable(Object mapper, String kind, String feature) throws ReflectiveOperationException {
@@ -55,13 +81,13 @@ final class DefaultMappers extends ClassValue<EventMapper> {
     private static EventMapper jsonBinding(ClassLoader loader) throws ReflectiveOperationException {
         Method create =
                 Class.forName("jakarta.json.bind.JsonbBuilder", true, loader).getMethod("create");
-        return of(create.getReturnType(), create.invoke(null), "toJson", "fromJson");
+        return of(create.getReturnType(), create.invoke(null));
     }
 
-    private static EventMapper of(Class<?> type, Object mapper, String writes, String reads)
-            throws NoSuchMethodException {
-        Method write = type.getMethod(writes, Object.class);
-        Method read = type.getMethod(reads, String.class, Class.class);
+    private static EventMapper of(Class<?> type, Object mapper) throws NoSuchMethodException {
+        boolean isJackson = !JSON_BINDING.equals(type.getName());
+        Method write = type.getMethod(isJackson ? "writeValueAsString" : "toJson", Object.class);
+        Method read = type.getMethod(isJackson ? "readValue" : "fromJson", String.class, Class.class);
         return new EventMapper(
                 event -> (String) call(mapper, write, event), (json, target) -> call(mapper, read, json, target));
     }

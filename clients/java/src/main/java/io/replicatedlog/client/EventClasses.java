@@ -153,7 +153,15 @@ final class EventClasses<E> {
             }
             JsonObjectBuilder rest = ClientJson.newObject();
             json.forEach(rest::add);
-            return mapper.reading().fromJson(rest.remove(TYPE).build().toString(), type);
+            try {
+                return mapper.reading().fromJson(rest.remove(TYPE).build().toString(), type);
+            } catch (IOException | RuntimeException withoutType) {
+                if (String.valueOf(withoutType.getMessage())
+                        .contains("'type'")) { // Jackson misses it, so the first failure is the true one
+                    throw e;
+                }
+                throw withoutType;
+            }
         }
     }
 }

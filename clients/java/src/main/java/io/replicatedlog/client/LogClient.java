@@ -8,6 +8,7 @@ import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.client.internal.http.NodeRequest;
+import io.replicatedlog.client.internal.http.TestableUrls;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
@@ -58,11 +59,11 @@ public class LogClient implements AutoCloseable {
     private final LogReader reader;
     private final ConsumerInstances consumers;
     private final Runnable stopThreads;
-    private final Optional<EventMapper> mapper;
+    private final Function<Class<?>, EventMapper> mappers;
 
     /** Creates a client that starts no consumers. */
     LogClient(LogWriter writer, LogReader reader, Runnable stopThreads) {
-        this(writer, reader, new ConsumerInstances(null, null, false), stopThreads, Optional.empty());
+        this(writer, reader, new ConsumerInstances(null, null, false), stopThreads, DefaultMappers.FOR_CLASS::get);
     }
 
     /** @param stopThreads stops the threads of the client */
@@ -71,8 +72,8 @@ public class LogClient implements AutoCloseable {
             LogReader reader,
             ConsumerInstances consumers,
             Runnable stopThreads,
-            Optional<EventMapper> mapper) {
-        this.mapper = mapper;
+            Function<Class<?>, EventMapper> mappers) {
+        this.mappers = mappers;
         this.consumers = consumers;
         this.writer = writer;
         this.reader = reader;
@@ -111,10 +112,11 @@ public class LogClient implements AutoCloseable {
     /**
      * Creates a client with the variables of the program {@code replicated-log}: the nodes in {@code REPLICATEDLOG_URL}, by default
      * {@code http://localhost:8080}, and {@linkplain LogClientBuilder#credentialsFromEnvironment its credentials}.
+     * Once the extension for JUnit has started a log, the client uses that log, also if the client is older.
      */
     public static LogClient fromEnvironment() {
         String urls = LogClientBuilder.variable("REPLICATEDLOG_URL").orElse("http://localhost:8080");
-        return builder(urls.strip().split("\\s*,\\s*"))
+        return new LogClientBuilder(new TestableUrls(TestableUrls.ofTest().orElse(urls)))
                 .credentialsFromEnvironment()
                 .build();
     }
@@ -127,12 +129,7 @@ public class LogClient implements AutoCloseable {
      * @throws IllegalStateException if the client has no {@linkplain LogClientBuilder#mapper mapper}, and finds none
      */
     public <E> Events<E> events(Class<E> type) {
-        return new Events<>(
-                this,
-                writer,
-                reader,
-                new EventClasses<>(type, () -> mapper.orElseGet(() -> DefaultMappers.FOR_CLASS.get(type))),
-                any -> false);
+        return new Events<>(this, writer, reader, new EventClasses<>(type, () -> mappers.apply(type)), any -> false);
     }
 
     /**
@@ -394,6 +391,16 @@ public class LogClient implements AutoCloseable {
      */
     public Map<String, Long> failedEntries() {
         return consumers.failedEntries();
+    }
+
+    /** Returns the {@linkplain LogConsumer#failure failure} of each consumer that has one, also if it has ended the consumer. Sends no request. */
+    public Map<String, String> consumerFailures() {
+        return consumers.failures();
+    }
+
+    /** Closes all consumers, and starts no further one. Call it before the handlers' database closes. Appends and reads keep working. */
+    public void closeConsumers() {
+        consumers.close();
     }
 
     /**

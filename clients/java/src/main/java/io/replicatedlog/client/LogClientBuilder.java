@@ -18,11 +18,13 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
@@ -48,10 +50,14 @@ public final class LogClientBuilder {
     private int maxMessages = 100_000;
     private long maxBytes = 64L * 1024 * 1024;
     private boolean endsAfterFailure;
-    private Optional<EventMapper> mapper = Optional.empty();
+    private Function<Class<?>, EventMapper> mappers = DefaultMappers.FOR_CLASS::get;
 
     LogClientBuilder(String... nodes) {
-        this.nodes = NodeUrls.parse(nodes);
+        this(NodeUrls.parse(nodes));
+    }
+
+    LogClientBuilder(List<String> nodes) {
+        this.nodes = nodes;
     }
 
     /**
@@ -123,7 +129,13 @@ public final class LogClientBuilder {
 
     /** Sets the conversion of {@linkplain LogClient#events typed events}. Default: a new mapper of Jackson 3, Jackson 2 or JSON Binding, whichever is found first. */
     public LogClientBuilder mapper(EventMapper conversion) {
-        mapper = Optional.of(conversion);
+        Objects.requireNonNull(conversion, "conversion");
+        return mappers(any -> conversion);
+    }
+
+    /** Sets a {@linkplain #mapper mapper} for each class of events. {@link LogClient#events} calls the function. */
+    public LogClientBuilder mappers(Function<Class<?>, EventMapper> byClass) {
+        mappers = byClass;
         return this;
     }
 
@@ -224,7 +236,7 @@ public final class LogClientBuilder {
                     time.close();
                     own.close();
                 },
-                mapper);
+                mappers);
     }
 
     /**

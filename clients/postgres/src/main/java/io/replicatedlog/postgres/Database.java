@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres;
 
+import io.replicatedlog.client.consumer.JdbcOutage;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -75,13 +76,22 @@ public final class Database implements AutoCloseable {
 
     /** Borrows a connection for each statement, and returns it as it came. */
     public Database(DataSource pool) {
-        this(pool::getConnection, "the database", true);
+        this(() -> borrow(pool), "the database", true);
     }
 
     private Database(Source source, String name, boolean isPooled) {
         this.source = source;
         this.name = name;
         this.isPooled = isPooled;
+    }
+
+    /** A pool that has no connection in time may name no state. */
+    private static Connection borrow(DataSource pool) throws SQLException {
+        try {
+            return pool.getConnection();
+        } catch (SQLException e) {
+            throw e.getSQLState() == null ? new SQLTransientConnectionException(e.getMessage(), e) : e;
+        }
     }
 
     /** @param isForbidden true to make each statement fail from which row-level security could hide rows */
@@ -226,11 +236,7 @@ public final class Database implements AutoCloseable {
 
     /** Returns whether the connection or the server has failed, and not a statement. */
     public static boolean isOutage(SQLException failure) {
-        String state = String.valueOf(failure.getSQLState());
-        // A pool that has no connection in time may name no state.
-        boolean isOfConnection =
-                state.matches("(08|53|57P|58|40).*|25006|25P03") || failure instanceof SQLTransientConnectionException;
-        return isOfConnection && RefusedLogin.remedy(failure).isEmpty();
+        return JdbcOutage.mayPass(failure) && RefusedLogin.remedy(failure).isEmpty();
     }
 
     /** The cause of a failure, on one line. */

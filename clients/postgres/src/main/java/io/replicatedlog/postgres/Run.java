@@ -12,6 +12,12 @@ import java.util.function.Consumer;
 /** Repeats the steps of a {@link Work} through every outage of either side, and names each cause. Not thread-safe. */
 public final class Run {
 
+    /** The time-out of the work's client. An outage of the log is named after this time. */
+    public static final int TIMEOUT_SECONDS = 10;
+
+    /** The limit of the work's client: the highest one that a node can have. */
+    public static final int MAX_MESSAGE_BYTES = 32 << 20;
+
     private static final long FIRST_PAUSE_MS = 100;
     private static final long LAST_PAUSE_MS = 5_000;
 
@@ -26,6 +32,8 @@ public final class Run {
     private final Database database;
     private final boolean isOnce;
     private final Consumer<String> notes;
+
+    private final Consumer<Optional<String>> problems;
 
     private boolean isStarted;
     private long inspectionNanos = System.nanoTime();
@@ -42,6 +50,12 @@ public final class Run {
 
     /** @param isOnce true to end when nothing is left to do, and at the first failure */
     public Run(Database database, boolean isOnce, Consumer<String> notes) {
+        this(database, isOnce, notes, any -> {});
+    }
+
+    /** @param problems receives the cause of each wait, and an empty one while the steps succeed */
+    public Run(Database database, boolean isOnce, Consumer<String> notes, Consumer<Optional<String>> problems) {
+        this.problems = problems;
         this.database = database;
         this.isOnce = isOnce;
         this.notes = notes;
@@ -53,6 +67,7 @@ public final class Run {
      */
     public void of(Work work, Optional<Schema> toCreate) throws InterruptedException {
         while (true) {
+            requireNoInterrupt();
             try {
                 if (!isStarted) {
                     start(work, toCreate);
@@ -96,6 +111,7 @@ public final class Run {
     }
 
     private void await(Work work, Exception failure, String cause, boolean isOutage) throws InterruptedException {
+        requireNoInterrupt(); // a pool reports an interrupt as its own failure
         if (isOnce
                 || !isStarted && !isOutage
                 || failure instanceof SQLException sql
@@ -110,13 +126,21 @@ public final class Run {
             namedNanos = System.nanoTime();
             notes.accept("Waiting for " + cause);
         }
+        problems.accept(Optional.of("Waiting for " + cause));
         work.failed(failure, cause);
         Thread.sleep(pauseMs);
         pauseMs = Math.min(LAST_PAUSE_MS, 2 * pauseMs);
         failedNanos = System.nanoTime();
     }
 
+    private static void requireNoInterrupt() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+    }
+
     private void noteSuccess() {
+        problems.accept(Optional.empty());
         if (!named.isEmpty()) {
             notes.accept("Working again");
         }

@@ -2,8 +2,10 @@ package io.replicatedlog.postgres;
 
 import io.replicatedlog.client.LogException;
 import java.sql.SQLException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /** Work between a database and the log, in steps. A step may fail or be killed at any moment; a {@link Run} then repeats it. */
@@ -40,12 +42,15 @@ public interface Work {
     /** Learns that a step has failed. */
     void failed(Exception failure, String cause);
 
-    /** Waits for a call of the log, and throws its {@link LogException}. */
+    /** Waits for a call of the log, and throws its {@link LogException}. An interrupt stays set, and causes a {@link CancellationException}. */
     static <T> T answer(CompletionStage<T> call) {
         try {
-            return call.toCompletableFuture().join();
-        } catch (CompletionException e) {
-            throw e.getCause() instanceof LogException failure ? failure : e;
+            return call.toCompletableFuture().get();
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof LogException failure ? failure : new CompletionException(e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("Interrupted while waiting for the log");
         }
     }
 }

@@ -1,5 +1,6 @@
 package shop.billing;
 
+import io.replicatedlog.client.Events;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.transaction.Transactional;
@@ -15,6 +16,9 @@ public class Billing {
     @Inject
     private Outbox outbox;
 
+    @Inject
+    private Events<Event> events;
+
     /**
      * The event is acknowledged after the commit. After an exception or a crash it arrives again, so the transaction
      * first looks for the order's bill.
@@ -25,7 +29,7 @@ public class Billing {
         if ("placed".equals(event.type())
                 && !database.hasRows("SELECT 1 FROM bills WHERE order_id = ?", event.order())) {
             database.execute("INSERT INTO bills VALUES (?, ?)", event.order(), event.cents());
-            outbox.add("order-" + event.order(), new Event("billed", event.order(), event.cents()).toJson());
+            outbox.add("order-" + event.order(), events.toMessage(new Event("billed", event.order(), event.cents())));
         }
     }
 }

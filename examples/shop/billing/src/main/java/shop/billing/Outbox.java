@@ -25,7 +25,7 @@ import java.util.logging.Logger;
  * Appends a message exactly once if a transaction commits, and never if it rolls back. The transaction writes a row.
  * A task appends the row with its UUID as the idempotency key, and then deletes the row. So the log ignores the repeat
  * after a crash, and every instance may run the task. A stream keeps the order of its rows, because only
- * its oldest row is under way. With PostgreSQL, use the command {@code replicated-log outbox} instead.
+ * its oldest row is under way. With PostgreSQL, use the setting {@code replicatedlog.outbox.name} instead.
  */
 @ApplicationScoped
 public class Outbox {

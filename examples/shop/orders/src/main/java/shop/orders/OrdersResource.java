@@ -12,8 +12,6 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.Status;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.eclipse.microprofile.reactive.messaging.Channel;
 import org.eclipse.microprofile.reactive.messaging.Emitter;
 
@@ -33,29 +31,31 @@ public class OrdersResource {
     private Emitter<Command> audit;
 
     @POST
-    public CompletionStage<Response> place(@PathParam("id") String id, @FormParam("cents") long cents) {
+    public Response place(@PathParam("id") String id, @FormParam("cents") long cents) {
         if (cents < 1) {
-            return CompletableFuture.completedStage(answer(Status.BAD_REQUEST, "cents must be 1 or more"));
+            return answer(Status.BAD_REQUEST, "cents must be 1 or more");
         }
-        return audit.send(new Command("place", id))
-                .thenCompose(stored -> orders.place(id, cents))
-                .thenApply(done -> done ? answer(Status.CREATED, "placed") : answer(Status.CONFLICT, "exists already"));
+        record("place", id);
+        return orders.place(id, cents) ? answer(Status.CREATED, "placed") : answer(Status.CONFLICT, "exists already");
     }
 
     @POST
     @Path("shipment")
-    public CompletionStage<Response> ship(@PathParam("id") String id) {
-        return audit.send(new Command("ship", id))
-                .thenCompose(stored -> orders.ship(id))
-                .thenApply(done -> done
-                        ? answer(Status.CREATED, "shipped")
-                        : answer(Status.CONFLICT, "not billed, or shipped already"));
+    public Response ship(@PathParam("id") String id) {
+        record("ship", id);
+        return orders.ship(id)
+                ? answer(Status.CREATED, "shipped")
+                : answer(Status.CONFLICT, "not billed, or shipped already");
     }
 
     @GET
     @Produces(MediaType.APPLICATION_JSON)
-    public CompletionStage<List<Event>> history(@PathParam("id") String id) {
+    public List<Event> history(@PathParam("id") String id) {
         return orders.history(id);
+    }
+
+    private void record(String command, String id) {
+        audit.send(new Command(command, id)).toCompletableFuture().join();
     }
 
     private static Response answer(Status status, String text) {

@@ -7,6 +7,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.Initialized;
 import jakarta.enterprise.event.Observes;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 
 /**
  * Runs the callbacks of a client on threads of the platform, in the context of the application: {@code java:comp},
@@ -16,14 +17,17 @@ import java.util.concurrent.Executor;
  * <pre>{@code
  * LogClient.builder(nodes).executor(applicationExecutor).build();
  * }</pre>
+ *
+ * <p>Without Jakarta Concurrency, as on Quarkus, it has threads of its own, with only the class loader of the application.
  */
 @ApplicationScoped
 public class ApplicationExecutor implements Executor {
 
-    @Resource
-    private ManagedExecutorService threads;
+    /** Stays {@code null} without Jakarta Concurrency, whose classes are then missing. */
+    @Resource(type = ManagedExecutorService.class)
+    private Object threads;
 
-    private Executor context;
+    private Executor inContext;
 
     /** Creates this bean at the start of the application, so that the captured context contains no user. */
     void start(@Observes @Initialized(ApplicationScoped.class) Object application) {
@@ -32,11 +36,23 @@ public class ApplicationExecutor implements Executor {
 
     @PostConstruct
     void open() {
-        context = threads.getContextService().currentContextExecutor();
+        if (threads == null) {
+            ClassLoader application = Thread.currentThread().getContextClassLoader();
+            inContext = Executors.newCachedThreadPool(task -> {
+                Thread thread = new Thread(null, task, "replicated-log-application", 0, false);
+                thread.setContextClassLoader(application);
+                thread.setDaemon(true);
+                return thread;
+            });
+        } else {
+            Executor context =
+                    ((ManagedExecutorService) threads).getContextService().currentContextExecutor();
+            inContext = task -> ((Executor) threads).execute(() -> context.execute(task));
+        }
     }
 
     @Override
     public void execute(Runnable task) {
-        threads.execute(() -> context.execute(task));
+        inContext.execute(task);
     }
 }

@@ -1,19 +1,19 @@
 package io.replicatedlog.client.cdi;
 
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.client.LogClientBuilder;
+import io.replicatedlog.client.service.ClientSettings;
+import io.replicatedlog.client.service.ServiceSettings;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
+import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
-import java.time.Duration;
-import java.util.NoSuchElementException;
-import java.util.function.Function;
+import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * Produces the {@link LogClient} of an application. Creates the client at the first injection, and closes the client
+ * Produces the {@link LogClient} of an application. Creates the client from the settings, and closes the client
  * when the application stops:
  *
  * <pre>{@code
@@ -22,8 +22,7 @@ import org.eclipse.microprofile.config.Config;
  * }</pre>
  *
  * <p>The settings come from MicroProfile Config. {@code replicatedlog.client.nodes} is required: the URLs of the nodes,
- * separated by commas. {@code replicatedlog.client.token}, {@code replicatedlog.client.timeout-ms} and
- * {@code replicatedlog.client.answer-timeout-ms} are optional.
+ * separated by commas. {@code docs/java-frameworks.md} lists the others.
  *
  * <p>An application that needs other settings produces its own client, which replaces this one:
  *
@@ -44,7 +43,8 @@ import org.eclipse.microprofile.config.Config;
 @ApplicationScoped
 public class LogClientProducer {
 
-    private static final String PREFIX = "replicatedlog.client.";
+    @Inject
+    private BeanManager beans;
 
     @Inject
     private Config config;
@@ -56,35 +56,22 @@ public class LogClientProducer {
 
     @PostConstruct
     void open() {
-        LogClientBuilder builder = LogClient.builder(readSecret("nodes", name -> config.getValue(name, String[].class)))
-                .executor(executor);
-        if (readSecret("token", name -> config.getOptionalValue(name, String.class))
-                .isPresent()) {
-            // Read for each request: the application may renew the token.
-            builder.token(() -> config.getValue(PREFIX + "token", String.class));
-        }
-        setDuration("timeout-ms", builder::timeout);
-        setDuration("answer-timeout-ms", builder::answerTimeout);
-        client = builder.build();
-    }
-
-    /** Reads a property that may contain a secret. Drops the exceptions of the configuration, which quote parts of the value. */
-    private static <T> T readSecret(String property, Function<String, T> reader) {
-        String name = PREFIX + property;
+        ServiceSettings settings = settings(config);
+        client = ClientSettings.builder(settings)
+                .executor(executor)
+                .mappers(new ApplicationBeans(beans)::mapperFor)
+                .build();
         try {
-            return reader.apply(name);
-        } catch (NoSuchElementException e) {
-            throw new NoSuchElementException(name + " is not set, or has an expression ${...} without a value");
-        } catch (RuntimeException e) {
-            throw new IllegalArgumentException(
-                    "Cannot read " + name + ": " + e.getClass().getName());
+            settings.group("client").refuseUnknown();
+        } catch (IllegalArgumentException e) { // earlier releases have allowed an application its own settings there
+            Logger.getLogger(LogClientProducer.class.getName()).warning(e.getMessage());
         }
     }
 
-    private void setDuration(String property, Function<Duration, LogClientBuilder> setting) {
-        config.getOptionalValue(PREFIX + property, Long.class)
-                .map(Duration::ofMillis)
-                .ifPresent(setting::apply);
+    static ServiceSettings settings(Config config) {
+        return ServiceSettings.of(
+                name -> config.getOptionalValue(name, String.class),
+                () -> config.getPropertyNames().iterator());
     }
 
     @PreDestroy

@@ -3,6 +3,7 @@ package io.replicatedlog.client.consumer;
 import static java.util.stream.Collectors.toMap;
 
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
@@ -26,6 +28,9 @@ public final class ConsumerInstances {
     private final Set<RunningConsumer> running = new HashSet<>();
 
     private boolean isClosed;
+
+    /** The failures that have ended consumers, until their names start again. */
+    private final Map<String, String> fatal = new ConcurrentHashMap<>();
 
     /**
      * @param clients creates a client for each consumer, so that a position waits behind no other append
@@ -60,18 +65,31 @@ public final class ConsumerInstances {
                 assignment, options, instanceName(), clients, executors.get(), isAnyThreadAllowed, handler);
         consumer.start();
         running.add(consumer);
-        consumer.ended().whenComplete((any, failure) -> forget(consumer));
+        fatal.remove(name);
+        consumer.ended().whenComplete((any, failure) -> {
+            if (failure != null) {
+                fatal.put(name, "It has ended: " + NoAnswer.unwrap(failure));
+            }
+            forget(consumer);
+        });
         return consumer;
     }
 
     /** @see LogClient#failedEntries */
     public Map<String, Long> failedEntries() {
-        List<RunningConsumer> all;
-        synchronized (this) {
-            all = List.copyOf(running);
-        }
-        return all.stream()
+        return running().stream()
                 .collect(toMap(RunningConsumer::name, RunningConsumer::failedEntries, Math::max, TreeMap::new));
+    }
+
+    /** @see LogClient#consumerFailures */
+    public Map<String, String> failures() {
+        Map<String, String> failures = new TreeMap<>(fatal);
+        running().forEach(consumer -> consumer.failure().ifPresent(why -> failures.put(consumer.name(), why)));
+        return failures;
+    }
+
+    private synchronized List<RunningConsumer> running() {
+        return List.copyOf(running);
     }
 
     private synchronized void forget(LogConsumer consumer) {

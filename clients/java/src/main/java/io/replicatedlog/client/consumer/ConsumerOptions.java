@@ -1,6 +1,11 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.OutcomeUnknownException;
+import io.replicatedlog.client.UnavailableException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -32,6 +37,8 @@ public final class ConsumerOptions {
         int pauseAfter = Integer.MAX_VALUE;
         boolean isFromEnd;
         boolean hasErasures;
+        List<Class<? extends Throwable>> outages = List.of();
+        boolean hasJdbcOutages;
     }
 
     /** Creates the default options. */
@@ -54,6 +61,8 @@ public final class ConsumerOptions {
         copy.pauseAfter = values.pauseAfter;
         copy.isFromEnd = values.isFromEnd;
         copy.hasErasures = values.hasErasures;
+        copy.outages = values.outages;
+        copy.hasJdbcOutages = values.hasJdbcOutages;
         change.accept(copy);
         return new ConsumerOptions(copy);
     }
@@ -74,7 +83,7 @@ public final class ConsumerOptions {
     /**
      * Sets how often an instance tries an entry. After the last failure the consumer records the entry in the stream
      * {@code failed:NAME}, and continues. An entry that ends the process is set aside, too, but not before it has done so twice.
-     * Failures during a stop do not count, nor does a {@link HandlerUnavailableException}. Default: no limit, and one attempt for a
+     * Failures during a stop do not count, nor does an {@linkplain #outageOn outage}. Default: no limit, and one attempt for a
      * {@linkplain Consumers#retry(String) retried} entry.
      *
      * @throws IllegalArgumentException if the number is less than 1
@@ -148,6 +157,36 @@ public final class ConsumerOptions {
      */
     public ConsumerOptions withErasures() {
         return with(copy -> copy.hasErasures = true);
+    }
+
+    /**
+     * Adds a class of exceptions that mean an outage, as a {@link HandlerUnavailableException} does: the consumer waits, and counts no attempt.
+     * Subclasses and causes count too. Operators see the name of the class, but not the message, which may quote an entry.
+     */
+    public ConsumerOptions outageOn(Class<? extends Throwable> type) {
+        List<Class<? extends Throwable>> more = new ArrayList<>(values.outages);
+        more.add(type);
+        return with(copy -> copy.outages = List.copyOf(more));
+    }
+
+    /** Makes it an {@linkplain #outageOn outage} if the handler's database or its pool is unavailable. A violated constraint is no outage. */
+    public ConsumerOptions outageOnJdbc() {
+        return with(copy -> copy.hasJdbcOutages = true);
+    }
+
+    /** Makes it an {@linkplain #outageOn outage} if the log is unavailable for a call of the handler. A refusal is no outage. */
+    public ConsumerOptions outageOnLog() {
+        return outageOn(UnavailableException.class).outageOn(OutcomeUnknownException.class);
+    }
+
+    /** Returns the reason, if a failure of the handler is an outage. */
+    Optional<String> outageIn(Throwable failure) {
+        return HandlerUnavailableException.reasonIn(failure)
+                .or(() -> Causes.of(failure)
+                        .filter(cause -> values.outages.stream().anyMatch(type -> type.isInstance(cause)))
+                        .map(cause -> cause.getClass().getName())
+                        .findFirst())
+                .or(() -> values.hasJdbcOutages ? JdbcOutage.reasonIn(failure) : Optional.empty());
     }
 
     boolean hasErasures() {

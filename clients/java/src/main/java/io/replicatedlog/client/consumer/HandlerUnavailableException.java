@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Tells a consumer that its handler cannot work on any entry now, for example because a database is down. The consumer waits,
@@ -16,9 +15,6 @@ import java.util.stream.Stream;
 public final class HandlerUnavailableException extends RuntimeException implements RetryAfter {
 
     private static final long serialVersionUID = 1;
-
-    /** The depth up to which causes are examined; they may form a circle. */
-    private static final int MAX_CAUSES = 20;
 
     private static final long MAX_WAIT_MS = 3_600_000;
 
@@ -66,10 +62,6 @@ public final class HandlerUnavailableException extends RuntimeException implemen
     }
 
     private static <T> Optional<T> causeOf(Throwable failure, Class<T> type) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .filter(type::isInstance)
-                .map(type::cast)
-                .findFirst();
+        return Causes.of(failure).filter(type::isInstance).map(type::cast).findFirst();
     }
 }

@@ -65,7 +65,7 @@ final class RunningConsumer implements LogConsumer {
 
     private final Assignment assignment;
     private final Supplier<LogClient> clients;
-    private final int attempts;
+    private final ConsumerOptions options;
     private final boolean isParallel;
     private final boolean hasErasures;
     private final Executor executor;
@@ -124,7 +124,7 @@ final class RunningConsumer implements LogConsumer {
         this.assignment = assignment;
         this.clients = clients;
         this.log = clients.get();
-        this.attempts = options.attempts();
+        this.options = options;
         this.executor = executor;
         this.isParallel = options.isParallel();
         this.hasErasures = options.hasErasures();
@@ -347,26 +347,18 @@ final class RunningConsumer implements LogConsumer {
             return;
         }
         Throwable cause = unwrap(failure);
-        String error = describe(cause);
+        String error = Causes.withRoot(cause);
         attempt.refuseOutput();
-        Optional<String> outage = HandlerUnavailableException.reasonIn(cause);
+        Optional<String> outage = options.outageIn(cause);
         if (outage.isPresent()) {
             long askedMs = HandlerUnavailableException.waitMsIn(cause);
             change(() -> rules.await(attempt, outage.get(), askedMs));
             return;
         }
-        boolean isStopping = (attempt.attempt() >= attempts || attempt.generation() < 0)
+        boolean isStopping = (attempt.attempt() >= options.attempts() || attempt.generation() < 0)
                 && executor instanceof HandlerThreads threads
                 && threads.isStopping();
         change(() -> rules.fail(attempt, error, cause, isStopping));
-    }
-
-    private static String describe(Throwable failure) {
-        try {
-            return Objects.requireNonNull(failure.toString());
-        } catch (RuntimeException e) { // an exception of the application may compute its message
-            return failure.getClass().getName();
-        }
     }
 
     private static Throwable unwrap(Throwable thrown) {

@@ -1,0 +1,65 @@
+package io.replicatedlog.client.cdi;
+
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.service.ClientSettings;
+import io.replicatedlog.client.service.ServiceJobs;
+import io.replicatedlog.client.service.ServiceSettings;
+import jakarta.annotation.Priority;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Shutdown;
+import jakarta.enterprise.event.Startup;
+import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.BeanManager;
+import jakarta.inject.Inject;
+import jakarta.interceptor.Interceptor;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
+
+/** Checks the settings and starts the jobs after the application's start-up code. Stops jobs and consumers while their database is open. */
+@ApplicationScoped
+class LogLifecycle {
+    @Inject
+    Config config;
+
+    @Inject
+    BeanManager container;
+
+    @Inject
+    Instance<LogClient> client;
+
+    private ServiceJobs jobs;
+    private boolean decidesReadiness;
+
+    /** Empty unless the settings name nodes. It is written last, and so publishes the other fields. */
+    private volatile Optional<LogClient> log = Optional.empty();
+
+    void start(@Observes @Priority(Interceptor.Priority.LIBRARY_AFTER) Startup event) {
+        ServiceSettings settings = LogClientProducer.settings(config);
+        ApplicationBeans beans = new ApplicationBeans(container);
+        jobs = new ServiceJobs(settings, beans::pool);
+        decidesReadiness = settings.isOn("health.readiness", false);
+        settings.group("health").refuseUnknown();
+        if (ClientSettings.hasNodes(settings)) {
+            log = client.isResolvable() ? Optional.of(client.get()) : Optional.empty();
+        }
+        jobs.start();
+    }
+
+    /** Runs after the connector has stopped its channels. */
+    void stop(@Observes @Priority(Interceptor.Priority.LIBRARY_AFTER + 1) Shutdown event) {
+        log.ifPresent(LogClient::closeConsumers);
+        if (jobs != null) {
+            jobs.stop();
+        }
+    }
+
+    Map<String, String> problems() {
+        return log.map(shared -> jobs.problemsWith(shared)).orElse(Map.of());
+    }
+
+    boolean decidesReadiness() {
+        return decidesReadiness;
+    }
+}

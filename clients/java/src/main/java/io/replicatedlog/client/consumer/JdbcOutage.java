@@ -1,0 +1,57 @@
+package io.replicatedlog.client.consumer;
+
+import java.sql.SQLException;
+import java.sql.SQLNonTransientConnectionException;
+import java.sql.SQLRecoverableException;
+import java.sql.SQLTransientConnectionException;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Tells an outage of a database from a failed statement. Applications use {@link ConsumerOptions#outageOnJdbc}. */
+public final class JdbcOutage {
+    /** Connection, resources, shutdown, system; a rollback for a rival, but not for a constraint; a standby; an ended session. */
+    private static final Pattern PASSING = Pattern.compile("(08|53|57P|58|40(?!002)).*|25006|25P03");
+
+    /** A refused login, or a missing database. These need an operator, but no entry causes them. */
+    private static final Pattern OF_LOGIN = Pattern.compile("28...|3D000");
+
+    private JdbcOutage() {}
+
+    /** Returns whether the connection or the server has failed, so that the same statement may succeed later. */
+    public static boolean mayPass(SQLException failure) {
+        return has(failure, PASSING)
+                || failure instanceof SQLTransientConnectionException
+                || failure instanceof SQLNonTransientConnectionException
+                || failure instanceof SQLRecoverableException;
+    }
+
+    /** The reason has no message of an exception, which may quote an entry. */
+    static Optional<String> reasonIn(Throwable failure) {
+        // A transaction manager reports the failure of a commit as a suppressed exception.
+        List<SQLException> all = Causes.of(failure)
+                .flatMap(cause -> Stream.concat(
+                        Stream.of(cause), Stream.of(cause.getSuppressed()).flatMap(Causes::of)))
+                .filter(SQLException.class::isInstance)
+                .map(SQLException.class::cast)
+                .toList();
+        boolean isOfPool = all.stream().allMatch(JdbcOutage::isOfPool);
+        return all.stream()
+                .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOGIN))
+                .findFirst()
+                .map(one -> "the database is unavailable ("
+                        + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")");
+    }
+
+    /** A database gives a state or a code. Many pools give only a text. */
+    private static boolean isOfPool(SQLException failure) {
+        return failure.getSQLState() == null
+                && failure.getErrorCode() == 0
+                && String.valueOf(failure.getMessage()).matches("(?is).*(connection|pool|timeout|timed out).*");
+    }
+
+    private static boolean has(SQLException failure, Pattern states) {
+        return states.matcher(String.valueOf(failure.getSQLState())).matches();
+    }
+}

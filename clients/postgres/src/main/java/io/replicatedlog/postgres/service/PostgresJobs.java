@@ -1,0 +1,99 @@
+package io.replicatedlog.postgres.service;
+
+import io.replicatedlog.client.service.ClientSettings;
+import io.replicatedlog.client.service.ServiceSettings;
+import io.replicatedlog.client.service.TableJob;
+import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.StreamName;
+import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.postgres.mirror.Mirror;
+import io.replicatedlog.postgres.outbox.Relay;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/** Makes the jobs of {@code replicatedlog.outbox.*} and {@code replicatedlog.mirror.*}. {@link java.util.ServiceLoader} finds this class. */
+public final class PostgresJobs implements TableJob.Source {
+
+    private record Described(String name, ServiceSettings settings, Schema schema, BackgroundRun.Plan plan) {}
+
+    @Override
+    public List<TableJob> read(ServiceSettings all, Function<String, DataSource> pools) {
+        List<Described> described = new ArrayList<>();
+        if (all.text("outbox.name").isPresent()) {
+            described.add(outbox(all.group("outbox")));
+        }
+        ServiceSettings mirrors = all.group("mirror");
+        mirrors.groupsWith("streams").forEach(name -> described.add(mirror(name, mirrors.group(name))));
+
+        List<TableJob> jobs = new ArrayList<>();
+        for (Described job : described) {
+            boolean creates = job.settings().isOn("create", false);
+            boolean isEnabled = job.settings().isOn("enabled", true);
+            job.settings()
+                    .orElse(
+                            "data-source",
+                            "",
+                            name -> Optional.of(name).filter(any -> isEnabled).map(pools))
+                    .ifPresent(pool -> jobs.add(new BackgroundRun(
+                            job.name(),
+                            ClientSettings.builder(all),
+                            pool,
+                            Optional.of(job.schema()).filter(any -> creates),
+                            job.plan())));
+        }
+        return jobs;
+    }
+
+    private static Described outbox(ServiceSettings settings) {
+        Schema schema = settings.orElse("table", "outbox", table -> new Schema("outbox", table));
+        Relay.Settings relay = new Relay.Settings(
+                settings.required("name", name -> endOfStream(Relay.RECEIPTS, name)),
+                settings.orElse("keep", "7d", PostgresJobs::age),
+                OptionalLong.empty(),
+                settings.isOn("pin", false) ? Relay.Pin.SET_IF_MISSING : Relay.Pin.LEAVE);
+        return new Described(
+                "outbox:" + relay.name(),
+                settings,
+                schema,
+                (log, database, notes) -> new Relay(log, database, schema, relay, notes));
+    }
+
+    private static Described mirror(String name, ServiceSettings settings) {
+        Schema schema = settings.orElse("table", name, table -> new Schema("mirror", table));
+        Mirror.Settings mirror = new Mirror.Settings(
+                settings.required("streams", PostgresJobs::streams),
+                settings.orElse("consumer", name, consumer -> endOfStream("consumer:", consumer)),
+                Optional.empty(),
+                true);
+        return new Described(
+                "mirror:" + name,
+                settings,
+                schema,
+                (log, database, notes) -> new Mirror(log, database, schema, mirror, notes));
+    }
+
+    private static String endOfStream(String prefix, String name) {
+        if (!StreamName.isValid(prefix + name)) {
+            throw new IllegalArgumentException("The stream " + prefix + "NAME must have " + StreamName.ALLOWED);
+        }
+        return name;
+    }
+
+    private static String streams(String text) {
+        if (!StreamName.isPattern(text)) {
+            throw new IllegalArgumentException("Expected a stream, or a prefix with * behind it");
+        }
+        return text;
+    }
+
+    private static Duration age(String text) {
+        return Ages.parse(text)
+                .filter(any -> !Ages.isInMinutes(text))
+                .orElseThrow(() -> new IllegalArgumentException("Expected hours or days, like 12h or 7d"));
+    }
+}
