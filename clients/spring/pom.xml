@@ -70,7 +70,8 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <version>${jackson.version}</version>
-      <scope>test</scope>
+      <!-- For the annotations on the classes of health, and for tests. -->
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 

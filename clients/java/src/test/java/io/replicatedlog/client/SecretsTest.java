@@ -217,9 +217,10 @@ class SecretsTest {
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(),
                         new Class<?>[] {Config.class},
-                        (proxy, method, arguments) -> method.getName().equals("getValue")
-                                ? urls.get().split(",")
-                                : Optional.of(token.get())));
+                        (proxy, method, arguments) -> Optional.ofNullable(
+                                        Map.of("replicatedlog.client.nodes", urls, "replicatedlog.client.token", token)
+                                                .get(arguments[0]))
+                                .map(Supplier::get)));
         Method open = LogClientProducer.class.getDeclaredMethod("open");
         open.setAccessible(true);
         collect(catchThrowable(() -> open.invoke(producer)));

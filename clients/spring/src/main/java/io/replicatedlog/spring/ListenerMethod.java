@@ -19,11 +19,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.BridgeMethodResolver;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -97,7 +99,8 @@ final class ListenerMethod {
         require(
                 !AopUtils.isCglibProxy(bean) || !Modifier.isFinal(method.getModifiers()),
                 () -> "It must not be final, because its bean has a proxy");
-        this.invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+        this.invocable = AopUtils.selectInvocableMethod(
+                AopUtils.isJdkDynamicProxy(bean) ? bridgeTo(method) : method, bean.getClass());
         invocable.setAccessible(true);
 
         LogListener mark = AnnotatedElementUtils.findMergedAnnotation(method, LogListener.class);
@@ -110,6 +113,14 @@ final class ListenerMethod {
         this.consumer = consumerOf(ResolvableType.forMethodParameter(method, 0, type), all.group(name));
     }
 
+    /** The proxy of a generic interface has only the erased form of a method. */
+    private static Method bridgeTo(Method method) {
+        return Stream.of(method.getDeclaringClass().getMethods())
+                .filter(other -> other.isBridge() && method.equals(BridgeMethodResolver.findBridgedMethod(other)))
+                .findFirst()
+                .orElse(method);
+    }
+
     private Supplier<LogConsumer> consumerOf(ResolvableType parameter, ServiceSettings settings) {
         ConsumerOptions options = ConsumerSettings.options(settings);
         Class<?> type = parameter.toClass();
@@ -119,7 +130,7 @@ final class ListenerMethod {
         }
         boolean isWhole = type == DeliveredEvent.class;
         Events<?> events = ConsumerSettings.ignoring(
-                settings, log.events(isWhole ? parameter.getGeneric(0).toClass() : type));
+                settings, log.events((isWhole ? parameter.getGeneric(0) : parameter).toClass()));
         return () -> events.consume(name, streams, options, entry -> call(isWhole ? entry : entry.data()));
     }
 

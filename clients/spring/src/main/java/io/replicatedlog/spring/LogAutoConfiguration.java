@@ -2,7 +2,6 @@ package io.replicatedlog.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.replicatedlog.client.EventMapper;
-import io.replicatedlog.client.Events;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
 import io.replicatedlog.client.service.ClientSettings;
@@ -11,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.InjectionPoint;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
-import org.springframework.beans.factory.config.DependencyDescriptor;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -24,7 +23,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
-import org.springframework.context.annotation.Scope;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.EnumerablePropertySource;
 
@@ -64,19 +62,9 @@ public class LogAutoConfiguration {
                 .build();
     }
 
-    /** A bean of the application with the exact type wins. */
     @Bean
-    @Scope("prototype")
-    @SuppressWarnings("unchecked") // the injection point has this type
-    <E> Events<E> replicatedLogEvents(LogClient log, InjectionPoint place) {
-        Class<?> type = ((DependencyDescriptor) place)
-                .getResolvableType()
-                .as(Events.class)
-                .resolveGeneric(0);
-        if (type == null) {
-            throw new IllegalArgumentException(place.getMember() + " must name a class, as in Events<OrderEvent>");
-        }
-        return log.events((Class<E>) type);
+    static BeanFactoryPostProcessor replicatedLogEvents() {
+        return beans -> EventsResolver.addTo((DefaultListableBeanFactory) beans);
     }
 
     @Bean

@@ -66,8 +66,7 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<ContextC
     /** Also ends the consumers that the application has started itself. The event of a child context arrives here too. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
-        if (beans.equals(event.getApplicationContext().getAutowireCapableBeanFactory())
-                && beans.getBeanNamesForType(LogClient.class).length > 0) {
+        if (beans.equals(event.getApplicationContext().getAutowireCapableBeanFactory())) {
             running.ifPresent(parts -> parts.log().closeConsumers());
         }
     }

@@ -38,10 +38,17 @@ public final class JdbcOutage {
                 .toList();
         boolean isOfPool = all.stream().allMatch(JdbcOutage::isOfPool);
         return all.stream()
-                .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOGIN))
+                .filter(one -> isOfPool || mayPass(one) || isOfLogin(one))
                 .findFirst()
                 .map(one -> "the database is unavailable ("
                         + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")");
+    }
+
+    /** PostgreSQL has no state of its own for a database that is closed for maintenance. */
+    private static boolean isOfLogin(SQLException failure) {
+        return has(failure, OF_LOGIN)
+                || "55000".equals(failure.getSQLState())
+                        && String.valueOf(failure.getMessage()).startsWith("FATAL");
     }
 
     /** A database gives a state or a code. Many pools give only a text. */

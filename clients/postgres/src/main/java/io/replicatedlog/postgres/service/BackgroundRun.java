@@ -43,7 +43,7 @@ final class BackgroundRun implements TableJob {
         this.name = name;
         this.clients = clients.timeout(Duration.ofSeconds(Run.TIMEOUT_SECONDS))
                 .maxMessageBytes(Run.MAX_MESSAGE_BYTES)
-                .closeTimeout(Duration.ZERO);
+                .closeTimeout(Duration.ofSeconds(1));
         this.pool = pool;
         this.toCreate = toCreate;
         this.plan = plan;
