@@ -341,6 +341,7 @@
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
               <include>src/benchmarks/java/**/*.java</include>
+              <include>src/test/programs/*/src/test/java/**/*.java</include>
               <include>store/src/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
               <include>examples/*/*/src/**/*.java</include>

@@ -35,6 +35,7 @@ class DocumentsTest {
                 "CONTRIBUTING.md",
                 "CHANGELOG.md",
                 "SECURITY.md",
+                "examples/services/README.md",
                 "examples/shop/README.md");
     }
 

@@ -85,6 +85,10 @@ class ManualTest {
                         "<version>" + version + "</version>",
                         "replicated-log-" + version + ".jar",
                         "replicated-log-" + version + ".tgz");
+        for (String service : List.of("orders", "billing", "shipping")) {
+            assertThat(text("examples/services/" + service + "/pom.xml"))
+                    .contains("<replicated-log.version>" + version + "<");
+        }
         assertThat(text("clients/node/package.json")).contains("\"version\": \"" + version + "\"");
         assertThat(text("clients/python/pyproject.toml"))
                 .contains("version = \"" + version.replace("-SNAPSHOT", ".dev0") + "\"");

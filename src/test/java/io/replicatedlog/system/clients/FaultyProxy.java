@@ -19,6 +19,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Passes requests on to a node, with the faults of {@code clients/scenarios.txt}. Thread-safe. */
 final class FaultyProxy implements AutoCloseable {
@@ -33,6 +35,10 @@ final class FaultyProxy implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String node;
     private final Runnable overtake;
+    private final AtomicLong pausedNanos = new AtomicLong();
+
+    /** The time of the answer to an overtaken append, until the next request; otherwise 0. */
+    private final AtomicLong overtakenNanos = new AtomicLong();
 
     FaultyProxy(String node, Runnable overtake) throws IOException {
         this.node = node;
@@ -44,6 +50,10 @@ final class FaultyProxy implements AutoCloseable {
 
     String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    long pausedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(pausedNanos.get());
     }
 
     void plan(String fault, String kind, int times) {
@@ -62,6 +72,8 @@ final class FaultyProxy implements AutoCloseable {
 
     /** An exception closes the connection. */
     private void handle(HttpExchange exchange) throws IOException {
+        long since = overtakenNanos.getAndSet(0);
+        pausedNanos.addAndGet(since == 0 ? 0 : System.nanoTime() - since);
         HttpRequest request = copy(exchange);
         String fault = request.uri().getPath().contains("/cluster")
                 ? null
@@ -84,7 +96,9 @@ final class FaultyProxy implements AutoCloseable {
             }
             case "overtake" -> {
                 overtake.run();
-                answer(exchange, send(request), false);
+                HttpResponse<InputStream> conflict = send(request);
+                overtakenNanos.set(System.nanoTime());
+                answer(exchange, conflict, false);
             }
             default -> answer(exchange, send(request), "cut".equals(fault));
         }

@@ -64,6 +64,7 @@ final class ScenarioRun {
             case "given" -> join(log.appendAll(new AtomicAppend().addAll(words.get(1), rest)));
             case "proxy" ->
                 proxy.plan(words.get(1), words.get(2), words.size() > 3 ? Integer.parseInt(words.get(3)) : 1);
+            case "paused" -> assertThat(proxy.pausedMs()).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));
             case "admin" -> administer(log, words);
             case "log" ->
                 assertThat(join(log.stream(words.get(1)).readAll()).entries())

@@ -3,6 +3,9 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -114,7 +117,7 @@ class DocumentsIT {
 
     @Test
     void shouldRunTheFirstProgramOfTheJavaClient() throws Exception {
-        assertThat(run("Hello")).isEqualTo("order-17: placed\n");
+        assertThat(run("Hello")).isEqualTo("[Paid[cents=1200], Shipped[]]\n");
     }
 
     /** Event sourcing with optimistic locking. */
@@ -143,6 +146,9 @@ class DocumentsIT {
                         File.pathSeparator,
                         "target/replicated-log-client.jar",
                         jarOf(Json.class),
+                        jarOf(ObjectMapper.class),
+                        jarOf(JsonFactory.class),
+                        jarOf(JsonProperty.class),
                         jarOf(JsonProviderImpl.class)),
                 Files.writeString(elsewhere.resolve(program + ".java"), source).toString()));
         command.addAll(List.of(arguments));

@@ -47,12 +47,19 @@ class FirstServiceIT {
     @Test
     void shouldGiveEachTestInJavaAnEmptyLog() throws IOException {
         Path test = folder.resolve("ShippingTest.java");
-        Files.writeString(test, Files.readString(test).replace("@Test", "@org.junit.jupiter.api.RepeatedTest(2)"));
+        // The service gets a client that is older than the test's log.
+        Files.writeString(
+                test,
+                Files.readString(test)
+                        .replace("@Test", "@org.junit.jupiter.api.RepeatedTest(2)")
+                        .replace("Shipping.ship(orders", "Shipping.ship(Run.EARLY.events(Shipping.OrderEvent.class)"));
         Files.writeString(folder.resolve("Run.java"), """
                 import org.junit.platform.engine.discovery.DiscoverySelectors;
                 import org.junit.platform.launcher.core.*;
 
                 public class Run {
+                    static final io.replicatedlog.client.LogClient EARLY = io.replicatedlog.client.LogClient.fromEnvironment();
+
                     public static void main(String[] arguments) {
                         var summary = new org.junit.platform.launcher.listeners.SummaryGeneratingListener();
                         LauncherFactory.create().execute(
@@ -67,6 +74,7 @@ class FirstServiceIT {
         compile("Shipping.java", "ShippingTest.java", "Run.java");
 
         assertThat(Program.java(classPath, "Run")
+                        .with("REPLICATEDLOG_URL", "http://127.0.0.1:" + LibertyCluster.freePort())
                         .with("REPLICATEDLOG_JAR", TARGET + "/replicated-log.jar")
                         .output())
                 .contains("2 passed\n0 nodes");

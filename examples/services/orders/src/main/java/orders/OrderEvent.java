@@ -1,0 +1,6 @@
+package orders;
+
+/** The events that this service knows. The services share the JSON, but no code. */
+public sealed interface OrderEvent {
+    record Placed(String order, long cents) implements OrderEvent {}
+}

@@ -1,0 +1,32 @@
+package orders;
+
+import io.replicatedlog.client.Events;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.PersistenceContext;
+import jakarta.transaction.Transactional;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.QueryParam;
+
+@Path("{id: [A-Za-z0-9-]{1,40}}")
+@ApplicationScoped
+public class OrdersResource {
+    @PersistenceContext
+    EntityManager database;
+
+    @Inject
+    Events<OrderEvent> events;
+
+    /** The row and the event commit together. A repeated request changes nothing. */
+    @PUT
+    @Transactional
+    public void place(@PathParam("id") String id, @QueryParam("cents") long cents) {
+        if (database.find(Purchase.class, id) == null) {
+            database.persist(new OutboxRow("order-" + id, events.toMessage(new OrderEvent.Placed(id, cents))));
+            database.persist(new Purchase(id, cents));
+        }
+    }
+}

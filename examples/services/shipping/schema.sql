@@ -1,0 +1,1 @@
+CREATE TABLE shipments (id text PRIMARY KEY, cents bigint NOT NULL CHECK (cents > 0));

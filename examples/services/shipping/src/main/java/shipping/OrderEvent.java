@@ -1,0 +1,8 @@
+package shipping;
+
+/** The events that this service knows. The services share the JSON, but no code. */
+public sealed interface OrderEvent {
+    record Billed(String order, long cents) implements OrderEvent {}
+
+    record Shipped(String order, long cents) implements OrderEvent {}
+}

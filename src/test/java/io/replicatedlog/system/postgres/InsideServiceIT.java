@@ -1,0 +1,150 @@
+package io.replicatedlog.system.postgres;
+
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
+
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.service.ClientSettings;
+import io.replicatedlog.client.service.ServiceJobs;
+import io.replicatedlog.client.service.ServiceSettings;
+import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.system.fixture.DatabaseCommands;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.Postgres;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The outbox and a mirror on a pool of one connection, which resets nothing and has no auto-commit. */
+class InsideServiceIT extends BesideDatabase {
+    private static final String SESSION =
+            "SELECT name, setting FROM pg_settings WHERE source <> 'default' ORDER BY name";
+
+    private final Semaphore free = new Semaphore(1, true);
+    private Connection only;
+    private ServiceJobs jobs;
+    private LogClient client;
+    private List<String> session;
+
+    private void start(String nodes, boolean creates) throws SQLException {
+        only = db.connect();
+        session = Postgres.run(only, SESSION);
+        only.setAutoCommit(false);
+        only.setNetworkTimeout(Runnable::run, 123_000);
+        Map<String, String> values = Map.of(
+                "replicatedlog.client.nodes",
+                nodes,
+                "replicatedlog.client.ca-file",
+                cluster.stores.directory() + "/authority.pem",
+                "replicatedlog.client.token",
+                cluster.tokens.of("log-admin"),
+                "replicatedlog.outbox.name",
+                "shop",
+                "replicatedlog.outbox.create",
+                "true",
+                "replicatedlog.mirror.orders.streams",
+                "order-*",
+                "replicatedlog.mirror.orders.create",
+                "" + creates);
+        ServiceSettings settings = ServiceSettings.of(name -> Optional.ofNullable(values.get(name)), values.keySet());
+        client = ClientSettings.builder(settings).build();
+        jobs = new ServiceJobs(settings, any -> proxy(DataSource.class, (pool, method, arguments) -> borrow()));
+        jobs.start();
+    }
+
+    /** As in some real pools, a time-out has no state, and an interrupt is lost. */
+    private Connection borrow() throws SQLException {
+        try {
+            if (!free.tryAcquire(2, TimeUnit.SECONDS)) {
+                throw new SQLException("exhausted");
+            }
+        } catch (InterruptedException e) {
+            throw new SQLException(e);
+        }
+        return proxy(Connection.class, (connection, method, arguments) -> {
+            if ("close".equals(method.getName())) {
+                free.release();
+                return null;
+            }
+            return method.invoke(only, arguments);
+        });
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(
+                Proxy.newProxyInstance(InsideServiceIT.class.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    @AfterEach
+    void shouldLeaveTheConnectionAsItCame() throws SQLException {
+        assertTimeout(Duration.ofSeconds(8), jobs::stop);
+        client.close();
+        try (Connection used = only) {
+            assertThat(threads()).isEmpty();
+            assertThat(free.availablePermits()).isOne();
+            assertThat(db.sql("SELECT pid FROM pg_stat_activity WHERE state LIKE 'idle in%'"))
+                    .isEmpty();
+            assertThat(used.getAutoCommit()).isFalse();
+            assertThat(used.getNetworkTimeout()).isEqualTo(123_000);
+            assertThat(Postgres.run(used, SESSION)).isEqualTo(session);
+        }
+    }
+
+    private static List<Thread> threads() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().matches("replicated-log-(outbox|mirror):.*"))
+                .toList();
+    }
+
+    @Test
+    void shouldContinueAfterAnExhaustedPoolAMissingTableAndAFailedStatement() throws Exception {
+        free.acquire();
+        start(DatabaseCommands.secondaryOf(cluster), false);
+        awaitProblem("Waiting for the database: exhausted");
+        free.release();
+        awaitProblem("Needs an operator: The database has no table orders");
+        db.sql(new Schema("mirror", "orders").script()
+                + ";ALTER TABLE orders ADD CONSTRAINT never CHECK (stream = '')");
+        soon().until(() -> "outbox".equals(db.one("SELECT to_regclass('outbox')")));
+        db.sql(DatabaseCommands.insert("order-1 Ada", "order-2 Bob"));
+        awaitProblem("never");
+        assertThat(jobs.problemsWith(client).toString()).doesNotContain("Ada");
+
+        db.sql("ALTER TABLE orders DROP CONSTRAINT never; SELECT outbox_erase('order-1', 'a request')");
+
+        soon().untilAsserted(
+                        () -> assertThat(db.sql("SELECT message FROM orders")).containsExactly("Bob"));
+        soon().untilAsserted(() -> assertThat(jobs.problemsWith(client)).isEmpty());
+    }
+
+    @Test
+    void shouldHoldNoConnectionWhileTheLogIsDown() throws Exception {
+        start("https://127.0.0.1:" + LibertyCluster.freePort(), true);
+
+        soon().until(() -> threads().stream()
+                        .filter(thread -> Stream.of(thread.getStackTrace())
+                                .anyMatch(call -> "answer".equals(call.getMethodName())))
+                        .count()
+                == 2);
+
+        assertThat(free.availablePermits()).isOne();
+        awaitProblem("Waiting for the log");
+    }
+
+    private void awaitProblem(String text) {
+        soon().untilAsserted(() ->
+                assertThat(jobs.problemsWith(client).get("mirror:orders")).contains(text));
+    }
+}
