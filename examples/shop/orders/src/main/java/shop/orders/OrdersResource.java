@@ -1,5 +1,6 @@
 package shop.orders;
 
+import io.replicatedlog.client.cdi.ApplicationExecutor;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.FormParam;
@@ -12,6 +13,9 @@ import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.Status;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.eclipse.microprofile.reactive.messaging.Channel;
 import org.eclipse.microprofile.reactive.messaging.Emitter;
 
@@ -27,25 +31,32 @@ public class OrdersResource {
     private Orders orders;
 
     @Inject
+    private ApplicationExecutor executor;
+
+    @Inject
     @Channel("audit")
     private Emitter<Command> audit;
 
     @POST
-    public Response place(@PathParam("id") String id, @FormParam("cents") long cents) {
+    public CompletionStage<Response> place(@PathParam("id") String id, @FormParam("cents") long cents) {
         if (cents < 1) {
-            return answer(Status.BAD_REQUEST, "cents must be 1 or more");
+            return CompletableFuture.completedStage(answer(Status.BAD_REQUEST, "cents must be 1 or more"));
         }
-        record("place", id);
-        return orders.place(id, cents) ? answer(Status.CREATED, "placed") : answer(Status.CONFLICT, "exists already");
+        return audited(
+                new Command("place", id),
+                () -> orders.place(id, cents)
+                        ? answer(Status.CREATED, "placed")
+                        : answer(Status.CONFLICT, "exists already"));
     }
 
     @POST
     @Path("shipment")
-    public Response ship(@PathParam("id") String id) {
-        record("ship", id);
-        return orders.ship(id)
-                ? answer(Status.CREATED, "shipped")
-                : answer(Status.CONFLICT, "not billed, or shipped already");
+    public CompletionStage<Response> ship(@PathParam("id") String id) {
+        return audited(
+                new Command("ship", id),
+                () -> orders.ship(id)
+                        ? answer(Status.CREATED, "shipped")
+                        : answer(Status.CONFLICT, "not billed, or shipped already"));
     }
 
     @GET
@@ -54,8 +65,9 @@ public class OrdersResource {
         return orders.history(id);
     }
 
-    private void record(String command, String id) {
-        audit.send(new Command(command, id)).toCompletableFuture().join();
+    /** The emitter needs a thread of the server for its answer, so no request blocks on it. */
+    private CompletionStage<Response> audited(Command command, Supplier<Response> work) {
+        return audit.send(command).thenApplyAsync(stored -> work.get(), executor);
     }
 
     private static Response answer(Status status, String text) {
