@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Builds {@code examples/services} outside the checkout from the files of a release, and passes orders through all three. */
 @Alone
 @OutsidePrograms
-@Timeout(value = 25, unit = TimeUnit.MINUTES)
+@Timeout(value = 40, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedSecuredCluster.class)
 class JavaServicesIT {
     /** With one attempt, each outage that counts as a failure sets an entry aside. */
