@@ -232,7 +232,7 @@ class EndOfCommandTest {
                     "t --print-schema",
                     Work.OUTPUT,
                     false,
-                    "END \\$\\$;",
+                    "END \\$migration\\$;",
                     "after 0 lines",
                     "after 0 lines",
                     box -> {}),
