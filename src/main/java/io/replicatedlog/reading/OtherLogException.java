@@ -3,7 +3,7 @@ package io.replicatedlog.reading;
 import io.replicatedlog.log.ReplicatedLogException;
 import java.util.UUID;
 
-/** A client's offsets are of another log than the present one, which was restored, reverted or created anew. */
+/** A client's offsets are of another log than the present one, which was restored, reverted or replaced. */
 public final class OtherLogException extends ReplicatedLogException {
     private static final long serialVersionUID = 1L;
 

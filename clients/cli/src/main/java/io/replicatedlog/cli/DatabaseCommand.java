@@ -42,7 +42,7 @@ abstract class DatabaseCommand implements Callable<Integer> {
     @Option(names = "--print-migration", description = "Only print the SQL that upgrades the tables of release 0.6.0.")
     boolean printsMigration;
 
-    @Option(names = "--create", description = "First create the tables, if they are missing. Empty ones begin anew.")
+    @Option(names = "--create", description = "First create the tables, if they are missing. Empty ones start over.")
     boolean creates;
 
     @Option(names = "--once", description = "End when nothing is left to do, or at the first outage.")

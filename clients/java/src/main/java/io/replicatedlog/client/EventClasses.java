@@ -133,7 +133,8 @@ final class EventClasses<E> {
             throw new UnreadableEventException(
                     place.get() + " has the type \"" + name.substring(0, Math.min(name.length(), MAX_QUOTED_CHARACTERS))
                             + "\", and " + root.getSimpleName() + " has only " + classes.keySet()
-                            + ". Add a class, or ignore that type",
+                            + ". Use a sealed interface with a class for that type. To skip it, call ignoring,"
+                            + " or give a listener the setting ignore",
                     null);
         }
         try {

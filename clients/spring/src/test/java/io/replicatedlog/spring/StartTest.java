@@ -101,6 +101,16 @@ class StartTest {
     }
 
     @Test
+    void shouldCheckEachSpellingOfThePrefix() {
+        application
+                .withPropertyValues("replicated-log.client.timeout-ms=5000")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertFails(
+                application.withPropertyValues("replicated-log.client.timeout=5"),
+                "replicated-log.client.timeout has no effect");
+    }
+
+    @Test
     void shouldRefuseTwoListenersOfOneName() {
         assertFails(application.withUserConfiguration(Good.class, Twin.class), "both have the name my-notes");
     }

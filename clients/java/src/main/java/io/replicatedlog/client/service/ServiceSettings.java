@@ -125,7 +125,8 @@ public final class ServiceSettings {
         for (String name : names) {
             if (own.matcher(name).lookingAt() && !known.contains(plain(name))) {
                 throw new IllegalArgumentException(
-                        name + " has no effect: it is misspelled, or its listener, outbox or mirror is missing");
+                        name + " has no effect: it is misspelled, or belongs to a missing listener, outbox or mirror."
+                                + " docs/java-frameworks.md lists the settings");
             }
         }
     }
@@ -135,7 +136,7 @@ public final class ServiceSettings {
     }
 
     private static String anySpelling(String prefix) {
-        return "(?i)" + prefix.replace(".", "[._]");
+        return "(?i)" + prefix.replace(ROOT, "replicated[-_]?log.").replace(".", "[._]");
     }
 
     /** The same for a property, its variable, and an element of its list. */
