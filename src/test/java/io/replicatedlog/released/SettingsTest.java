@@ -80,8 +80,12 @@ class SettingsTest {
         Set<String> read = new TreeSet<>();
         Object config = Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Config.class}, (proxy, method, arguments) -> {
-                    read.add((String) arguments[0]);
-                    return method.getName().equals("getValue") ? new String[] {"http://one:8080"} : Optional.empty();
+                    if (method.getName().equals("getPropertyNames")) {
+                        return List.of();
+                    }
+                    String name = (String) arguments[0];
+                    read.add(name);
+                    return Optional.of("http://one:8080").filter(any -> name.endsWith(".nodes"));
                 });
         LogClientProducer producer = new LogClientProducer();
         for (Field field : LogClientProducer.class.getDeclaredFields()) {

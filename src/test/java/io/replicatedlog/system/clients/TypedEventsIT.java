@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -55,7 +56,7 @@ class TypedEventsIT {
     private Events<Order> orders;
 
     /** Without a token, the client sends no request, and keeps trying. */
-    private volatile boolean isCutOff;
+    private final AtomicBoolean isCutOff = new AtomicBoolean();
 
     private final AtomicInteger refusedRequests = new AtomicInteger();
 
@@ -69,7 +70,7 @@ class TypedEventsIT {
         log = LogClient.builder(DatabaseCommands.secondaryOf(cluster))
                 .sslContext(cluster.trust)
                 .token(() -> {
-                    if (isCutOff) {
+                    if (isCutOff.get()) {
                         refusedRequests.incrementAndGet();
                         throw new IllegalStateException("cut off");
                     }
@@ -144,7 +145,7 @@ class TypedEventsIT {
 
     @Test
     void shouldEndAtTheDeadline() {
-        isCutOff = true;
+        isCutOff.set(true);
         Events<Order> hasty = orders.timeout(Duration.ofMillis(300));
 
         assertTimeout(Duration.ofSeconds(30), () -> {
@@ -156,7 +157,7 @@ class TypedEventsIT {
 
     @Test
     void shouldEndAtAnInterruptAndKeepIt() {
-        isCutOff = true;
+        isCutOff.set(true);
         CompletableFuture.runAsync(() -> soon().until(() -> refusedRequests.get() > 0))
                 .thenRun(Thread.currentThread()::interrupt);
 
@@ -168,7 +169,7 @@ class TypedEventsIT {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldStartNoDecisionAfterACancelOrATimeOut(boolean cancels) {
-        isCutOff = true;
+        isCutOff.set(true);
         AtomicInteger decisions = new AtomicInteger();
         CompletableFuture<?> call = log.stream("order-1")
                 .decide(past -> List.of("decision " + decisions.incrementAndGet()))
@@ -180,7 +181,7 @@ class TypedEventsIT {
         }
         soon().until(call::isDone);
 
-        isCutOff = false;
+        isCutOff.set(false);
 
         assertThat(orders.history("order-1")).isEmpty();
         await().during(Duration.ofSeconds(2)).until(() -> decisions.get() == 0);

@@ -73,6 +73,9 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             If-Unmodified-Since: Thu, 01 Jan 2015 00:00:00 GMT | 400 400 400 400
             Log-Id: 00000000-0000-0001-0000-000000000001   | 409 409 409 409
             Log-Id: x                                      | 400 400 400 400
+            Log-Last-Entry: start                          | 200 200 200 200
+            Log-Last-Entry: END@9                          | 409 409 409 409
+            Log-Last-Entry: x                              | 400 400 400 400
             Idempotency-Key: K                             | 422 422 422 422
             Idempotency-Key: a & Idempotency-Key: b        | 400 400 400 400
             Idempotency-Key;                               | 400 400 400 400
