@@ -165,6 +165,7 @@ class ShopIT {
         soon().until(() -> consumer("billing").oldestUnread().isEmpty());
         assertOneBillForEach(prices);
 
+        sql("DELETE FROM bills WHERE order_id = 'c7'"); // as if the database had lost a commit
         new Consumers(log).rewind("billing", 0);
         cook(new Recipe("curl -s -d cents=1 http://localhost:8180/orders/last; ship last", "placed\nshipped"));
         prices.put("last", 1);

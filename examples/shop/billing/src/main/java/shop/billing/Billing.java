@@ -29,7 +29,8 @@ public class Billing {
         if ("placed".equals(event.type())
                 && !database.hasRows("SELECT 1 FROM bills WHERE order_id = ?", event.order())) {
             database.execute("INSERT INTO bills VALUES (?, ?)", event.order(), event.cents());
-            outbox.add("order-" + event.order(), events.toMessage(new Event("billed", event.order(), event.cents())));
+            Event billed = new Event("billed", event.order(), event.cents());
+            outbox.add("order-" + event.order(), billed.type(), events.toMessage(billed));
         }
     }
 }

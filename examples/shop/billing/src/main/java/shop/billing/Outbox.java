@@ -1,5 +1,6 @@
 package shop.billing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.client.AppendOptions;
@@ -46,10 +47,11 @@ public class Outbox {
 
     private Future<?> task;
 
-    void add(String stream, String message) {
+    /** @param name unique within the stream. It gives the key, so work that is repeated after a lost commit adds no second message */
+    void add(String stream, String name, String message) {
         log.stream(stream); // throws for an invalid name, whose row would block the rows behind it
-        database.execute(
-                "INSERT INTO outbox (id, stream, message) VALUES (?, ?, ?)", UUID.randomUUID(), stream, message);
+        UUID id = UUID.nameUUIDFromBytes((stream + " " + name).getBytes(UTF_8));
+        database.execute("INSERT INTO outbox (id, stream, message) VALUES (?, ?, ?)", id, stream, message);
     }
 
     void start(@Observes Startup event) {
