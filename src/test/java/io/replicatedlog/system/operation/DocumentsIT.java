@@ -76,7 +76,7 @@ class DocumentsIT {
         "operations, 1",
         "personal-data, 3",
         "positions, 1",
-        "postgres, 6",
+        "postgres, 5",
         "upgrade, 1"
     })
     void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {
