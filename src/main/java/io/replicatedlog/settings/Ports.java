@@ -1,12 +1,26 @@
 package io.replicatedlog.settings;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Logger;
 
 /** Checks that the server will be able to listen. The server opens its ports only after the application has started. */
 public final class Ports {
+
+    private static final Logger LOG = Logger.getLogger(Ports.class.getName());
+
+    /** Linux keeps a closed connection, and so its port, for a minute. A supervisor would not repeat a refused start. */
+    private static final int LINGER_SECONDS = 65;
+
+    private static final int FIRST_UNPRIVILEGED = 1_024;
+    private static final int CONNECT_MS = 1_000;
 
     private Ports() {}
 
@@ -48,11 +62,35 @@ public final class Ports {
 
     /** @param host {@code null} for all addresses */
     private static void tryOut(String name, InetAddress host, int port) {
-        try {
-            new ServerSocket(port, 1, host).close();
+        for (int tries = 0; ; tries++) {
+            try {
+                new ServerSocket(port, 1, host).close();
+                return;
+            } catch (IOException e) {
+                if (port < FIRST_UNPRIVILEGED || tries >= LINGER_SECONDS || !refusesConnections(host, port)) {
+                    throw new ConfigurationException(
+                            name,
+                            Integer.toString(port),
+                            "a port that this node can listen on (" + e.getMessage() + ")");
+                }
+                if (tries == 0) {
+                    LOG.warning("Port " + port + " is in use, but no program listens there. Waiting up to "
+                            + LINGER_SECONDS + " s for an old connection to end");
+                }
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+            }
+        }
+    }
+
+    private static boolean refusesConnections(InetAddress host, int port) {
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(
+                            host == null || host.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : host, port),
+                    CONNECT_MS);
+            return false;
         } catch (IOException e) {
-            throw new ConfigurationException(
-                    name, Integer.toString(port), "a port that this node can listen on (" + e.getMessage() + ")");
+            return e instanceof ConnectException;
         }
     }
 }
