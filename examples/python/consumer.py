@@ -8,11 +8,12 @@ from typing import Any
 
 from log import Refused, call
 
+PROGRESS_SECONDS = 5  # each position is an entry, so several pages share one
 REFRESH_SECONDS = 3600  # a quiet consumer stores its position this often, to stay ahead of retention
 
 
 def consume(name: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> None:
-    """Runs for ever. An exception of the handler ends it; the next start repeats the entries of that page."""
+    """Runs for ever. An exception of the handler ends it; the next start repeats the last few seconds."""
     while True:
         try:
             run(f"consumer:{name}", streams, handle)
@@ -49,10 +50,10 @@ def run(own: str, streams: str, handle: Callable[[dict[str, Any]], None]) -> Non
         for entry in page["entries"]:
             if not entry["stream"].startswith(("consumer:", "failed:")):
                 handle(entry)
-                due = 0
+                due = min(due, time.monotonic() + PROGRESS_SECONDS)
         position["next"] = page["next"]
 
-        if due > 0 and call(f"streams/{own}?from={expected}&limit=1", seen=seen)[0]["entries"]:
+        if call(f"streams/{own}?from={expected}&limit=1", seen=seen)[0]["entries"]:
             due = 0  # an operator has changed the position; the next append finds that out
 
 

@@ -5,7 +5,8 @@ import type { Failure } from './connections.js';
 import { OutcomeUnknownError, RefusedError, UnavailableError } from './errors.js';
 import { FINAL_FOR_ALL_TRIES, judge, type Nodes, type Problem, Tries } from './nodes.js';
 import type { Appended } from './options.js';
-import { clearTimeout, now, setTimeout } from './time.js';
+import { CallOrder } from './order.js';
+import { clearTimeout, MAX_TIMER_MS, now, setTimeout } from './time.js';
 import type { Witness } from './witness.js';
 
 /** The limits of one request. A longer append has a request of its own. */
@@ -19,9 +20,6 @@ const QUEUE_CHARACTERS = 16 << 20;
 
 /** The age up to which a known offset is good enough to tell a node when an append was first sent. */
 const KNOWN_MS = 5_000;
-
-/** A longer timer would end at once. */
-const MAX_TIMER_MS = 2 ** 31 - 1;
 
 /** A node has not tried this append, because an earlier one must be repeated. */
 const SKIPPED = 424;
@@ -41,6 +39,8 @@ export interface Append {
 }
 
 interface Pending extends Append {
+  /** Its number in the order of the calls. */
+  call: number;
   mayBeStored: boolean;
   timer?: NodeJS.Timeout;
   resolve: (appended: Appended) => void;
@@ -55,6 +55,7 @@ const warnAtExit = () => busy.forEach((queue) => queue.warnOfLoss());
 
 /** One request is under way at a time, so the log gets the appends in their order. */
 export class AppendQueue {
+  readonly order = new CallOrder();
   readonly #waiting = new Set<Pending>();
   /** One listener serves all appends of a signal, because a signal needs longer for each further listener. */
   readonly #bySignal = new Map<AbortSignal, { appends: Set<Pending>; abort: () => void }>();
@@ -78,7 +79,7 @@ export class AppendQueue {
 
   add(append: Append): Promise<Appended> {
     return new Promise((resolve, reject) => {
-      const pending: Pending = { ...append, mayBeStored: append.since !== undefined, resolve, reject };
+      const pending: Pending = { ...append, call: this.order.begin(), mayBeStored: append.since !== undefined, resolve, reject };
       this.#waiting.add(pending);
       this.#characters += append.members.length;
       if (append.signal?.aborted) return this.#abort(pending);
@@ -146,6 +147,7 @@ export class AppendQueue {
   #remove(pending: Pending): void {
     if (!this.#waiting.delete(pending)) return;
     clearTimeout(pending.timer);
+    this.order.end(pending.call);
     this.#characters -= pending.members.length;
     const listener = pending.signal && this.#bySignal.get(pending.signal);
     if (pending.signal && listener?.appends.delete(pending) && listener.appends.size === 0) {
@@ -161,7 +163,8 @@ export class AppendQueue {
       await undefined; // the caller's further appends join the first request
       while (this.#waiting.size > 0) {
         if (this.#abandon.signal.aborted) this.#abandon = new AbortController();
-        await this.#attempt(this.#abandon.signal);
+        const [first] = this.#waiting;
+        await (first && this.order.isHeld(first.call) ? this.order.turn({}, first.call) : this.#attempt(this.#abandon.signal));
         this.#roomWanted.splice(0).forEach((wake) => wake());
       }
     } catch (error) {
@@ -198,6 +201,7 @@ export class AppendQueue {
     const request: Pending[] = [];
     let [characters, messages] = [0, 0];
     for (const pending of this.#waiting) {
+      if (this.order.isHeld(pending.call)) break;
       characters += pending.members.length;
       messages += pending.count;
       if (request.length === this.#requestAppends || (request.length > 0 && (characters > REQUEST_CHARACTERS || messages > REQUEST_MESSAGES))) break;

@@ -6,7 +6,7 @@ import { Entry, type Stored } from './entry.js';
 import { Nodes } from './nodes.js';
 import type { AppendOptions, Filter, LogOptions } from './options.js';
 import { now } from './time.js';
-import { textOf } from './values.js';
+import { membersOf, textOf } from './values.js';
 import type { Witness } from './witness.js';
 
 export const PAGE_ENTRIES = 1_000;
@@ -31,13 +31,14 @@ export interface Page<T = unknown> extends Ends {
 export type Query = Record<string, string | number | readonly string[] | undefined>;
 
 /** The parameters of a read. The node checks them. */
-export function selected({ where = {}, contains, by, ignoreCase }: Filter): Query {
-  const conditions = Object.entries(where).map(([path, value]) => {
+export function selected({ where, contains, by, ignoreCase }: Filter): Query {
+  const conditions = membersOf(where || {}, 'where', "{ 'customer.id': 17 }").map(([path, value]) => {
     if (!['string', 'number', 'bigint', 'boolean'].includes(typeof value)) {
       throw new TypeError("Each value of where must be a string, a number or a boolean, as in { 'customer.id': 17 }");
     }
     return `${path}=${value}`;
   });
+  if ([contains ?? [], by ?? []].flat().some((text) => typeof text === 'object')) throw new TypeError('contains must be a string or an array of strings, and by a string');
   return { where: conditions, contains, by, case: ignoreCase ? 'ignore' : undefined };
 }
 
@@ -75,7 +76,7 @@ export class Calls {
   /** Checks and encodes an append. */
   encode(values: Record<string, readonly unknown[]>, options: AppendOptions, logId = ''): Append {
     const { key, since, expect, w, timeoutMs, signal } = options;
-    const entries = Object.entries(values).map(([stream, some]) => {
+    const entries = membersOf(values, 'The values', "{ 'order-17': [value] }").map(([stream, some]) => {
       if (!Array.isArray(some)) throw new TypeError(`Expected an array of values for ${stream}`);
       return { stream: requireStream(stream), messages: some.map(textOf) };
     });
@@ -83,7 +84,7 @@ export class Calls {
       throw new TypeError('A key must have 1 to 200 printable ASCII characters, and no space at its ends');
     }
     // JSON would drop `undefined`, and with it the condition.
-    if (Object.values(expect ?? {}).some((end) => end !== null && !Number.isSafeInteger(end))) {
+    if (membersOf(expect ?? {}, 'expect', "{ 'order-17': null }").some(([, end]) => end !== null && !Number.isSafeInteger(end))) {
       throw new TypeError('Each value of expect must be an offset, or null for an empty stream');
     }
     if (since !== undefined && (key === undefined || !Number.isSafeInteger(since) || since < 0)) {

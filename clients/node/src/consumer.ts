@@ -1,6 +1,6 @@
 // One instance of a consumer. docs/positions.md has the rules, and the format of a position.
 
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { AppendQueue } from './appends.js';
 import { type Calls, type Page, PAGE_ENTRIES, pathOf, POLL_MS, type Query } from './calls.js';
@@ -21,7 +21,14 @@ import { type Changes, type Deletion, type Failing, HOLD, isRetrying, parse, typ
 import { clearInterval, now, pause, setInterval } from './time.js';
 import { Witness } from './witness.js';
 
-const PROGRESS_MS = 1_000;
+/** A position that saves much of the handler's time does not wait for its period. Each entry counts as some work. */
+const MUCH_WORK_MS = 1_000;
+const ENTRY_WORK_MS = 10;
+const MIN_PERIOD_MS = 1_000;
+
+/** The log stores the key with each position, where a UUID would be a sixth of the bytes. */
+const KEY_BYTES = 9;
+
 const REFRESH_MS = 3_600_000;
 const REQUEST_MS = 10_000;
 const RELEASE_MS = 5_000;
@@ -44,6 +51,7 @@ export class Consumer {
   readonly #self = `${hostname().replace(/[^!-~]/g, '_').slice(0, 250)}/${process.pid}/${randomUUID().slice(24)}`;
   readonly #attempts: number;
   readonly #leaseMs: number;
+  readonly #periodMs: number;
   readonly #pauseAfter: number;
   readonly #isFromEnd: boolean;
   readonly #hasErasures: boolean;
@@ -62,6 +70,10 @@ export class Consumer {
   #position: Position;
   /** When this instance sent the stored position; its lease starts then. */
   #sentAt = -Infinity;
+  /** When it last looked for the position of another writer. */
+  #watchedAt = -Infinity;
+  /** Of the handler, since the stored position. */
+  #workMs = 0;
   /** The entry that the handler has. */
   #call: { offset: number; since: number } | undefined;
   #hasProgress = false;
@@ -79,7 +91,7 @@ export class Consumer {
     private readonly name: string,
     private readonly streams: string,
     private readonly handler: (entry: Delivery) => unknown,
-    { attempts = Infinity, leaseMs = 15_000, pauseAfter = Infinity, start = 'oldest', erasures = false, signal }: ConsumeOptions,
+    { attempts = Infinity, leaseMs = 15_000, positionPeriodMs = 7_000, pauseAfter = Infinity, start = 'oldest', erasures = false, signal }: ConsumeOptions,
   ) {
     if (!/^[\w.~:-]{1,191}$/.test(name)) {
       throw new TypeError(`Invalid name of a consumer "${name}": expected 1 to 191 of the characters A-Z a-z 0-9 - _ . ~ :`);
@@ -92,12 +104,14 @@ export class Consumer {
       throw new RangeError('attempts must be at least 1, and leaseMs from 1,000 to 3,600,000');
     }
     if (!(pauseAfter >= 1 && ['oldest', 'end'].includes(start))) throw new RangeError("pauseAfter must be at least 1, and start 'oldest' or 'end'");
+    if (!(positionPeriodMs >= 1_000 && positionPeriodMs <= 30_000)) throw new RangeError('positionPeriodMs must be from 1,000 to 30,000');
     pathOf(streams);
     this.#pauseAfter = pauseAfter;
     this.#isFromEnd = start === 'end';
     this.#hasErasures = erasures;
     this.#attempts = Math.floor(attempts);
     this.#leaseMs = Math.round(leaseMs);
+    this.#periodMs = positionPeriodMs;
     this.#signal = signal;
     this.#warnings = new Warnings(`Consumer ${name}`, calls.warn);
     this.#position = { streams, next: 0 };
@@ -217,13 +231,25 @@ export class Consumer {
     if (position.failing && position.owner) await this.calls.nodes.tell(`v1/consumers/${this.name}/errors`, this.#errors);
     const values = { ...(record && { [this.#failed]: [record] }), [this.#own]: [position] };
     const sentAt = now();
-    const { offset, count } = await this.#queue.add(this.calls.encode(values, { expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness.logId));
+    const key = randomBytes(KEY_BYTES).toString('base64url');
+    const { offset, count } = await this.#queue.add(this.calls.encode(values, { key, expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness.logId));
     [this.#expected, this.#sentAt] = [offset + count, sentAt];
-    [this.#stored, this.#position, this.#hasProgress] = [position, { ...position }, false];
+    [this.#stored, this.#position, this.#hasProgress, this.#workMs] = [position, { ...position }, false, 0];
+  }
+
+  /** A standby takes handled entries for unread ones until the position is stored. So that happens well within the lease. */
+  #progressDueAt(): number {
+    const hasTrouble = this.#stored?.failing || this.#stored?.waiting || isRetrying(this.#stored ?? {});
+    return this.#sentAt + Math.min(hasTrouble || this.#workMs >= MUCH_WORK_MS ? MIN_PERIOD_MS : this.#periodMs, this.#leaseMs / 2);
+  }
+
+  #isRenewalDue(): boolean {
+    return now() >= this.#sentAt + this.#leaseMs / 2;
   }
 
   /** Waits, and ends the turn if another writer stores a position. */
   async #watch(waitMs: number): Promise<void> {
+    this.#watchedAt = now();
     const page = await unlessTrimmed(this.#page(this.#own, { from: this.#expected, limit: 1, waitMs: Math.ceil(waitMs) }));
     if (page instanceof TrimmedError || page.entries.length > 0) throw new ConflictError('The position has changed', 'end-moved');
   }
@@ -258,6 +284,7 @@ export class Consumer {
   async #takeOver(): Promise<void> {
     const isNew = this.#stored?.owner !== this.#self;
     await this.#store({ takeOvers: 0 });
+    this.#workMs = MUCH_WORK_MS; // a person waits for the first progress after a start, or after an operator's change
     if (isNew) this.#suspectEnd = this.#expected;
   }
 
@@ -272,7 +299,8 @@ export class Consumer {
   /** Handles one page. */
   async #work(): Promise<void> {
     const from = this.#position.next;
-    const page = await unlessTrimmed(this.#page(this.streams, { from, limit: this.#pageEntries, waitMs: this.#hasProgress ? 250 : POLL_MS }));
+    const waitMs = this.#hasProgress ? Math.max(0, Math.min(POLL_MS, Math.ceil(this.#progressDueAt() - now()))) : POLL_MS;
+    const page = await unlessTrimmed(this.#page(this.streams, { from, limit: this.#pageEntries, waitMs }));
     // From 0, a node is silent about a stream that it has forgotten.
     if (page instanceof TrimmedError || (from === 0 && page.start > 0)) return this.#passTrim({ next: page.start }, page.start);
     const staleAt = now() + FRESH_MS;
@@ -287,8 +315,8 @@ export class Consumer {
       else if (this.#reads(entry.stream)) await this.#handle(entry, entry.offset, this.#position.generation ?? 0, { next: entry.offset + 1 });
     }
     this.#position.next = page.next;
-    if (now() >= this.#sentAt + (this.#hasProgress ? PROGRESS_MS : REFRESH_MS)) await this.#store({ attempts: 0 });
-    else if (page.entries.length === 0) await this.#watch(0);
+    if (now() >= (this.#hasProgress ? this.#progressDueAt() : this.#sentAt + REFRESH_MS)) await this.#store({ attempts: 0 });
+    else if (now() >= Math.max(this.#sentAt, this.#watchedAt) + MIN_PERIOD_MS) await this.#watch(0);
   }
 
   async #passTrim(passed: Changes, start: number): Promise<void> {
@@ -351,8 +379,8 @@ export class Consumer {
       this.#requireRunning();
       // The next owner counts these attempts if the entry ends this process.
       this.#position.attempts = isSuspect ? Math.max(2, failures + 1) : 0;
-      const dueAt = this.#sentAt + Math.min(this.#leaseMs / 3, this.#hasProgress ? PROGRESS_MS : Infinity);
-      if (isSuspect || this.#stored?.attempts || now() >= dueAt) await this.#store();
+      const isDue = this.#hasProgress && this.#workMs >= MUCH_WORK_MS && now() >= this.#progressDueAt();
+      if (isSuspect || this.#stored?.attempts || isDue || this.#isRenewalDue()) await this.#store();
       const failure = await this.#deliver(new Delivery(entry, generation, failures + 1), isRetried ? passed : { ...passed, inARow: 0 });
       if (!failure) return;
       this.#requireRunning();
@@ -397,11 +425,12 @@ export class Consumer {
   async #deliver(delivery: Delivery, passed: Changes): Promise<{ error: unknown } | undefined> {
     let renewals = Promise.resolve();
     const timer = setInterval(() => {
-      renewals = renewals.then(() => this.#store());
+      renewals = renewals.then(() => (this.#isRenewalDue() ? this.#store() : undefined));
       renewals.catch(() => clearInterval(timer));
-    }, this.#leaseMs / 3);
+    }, this.#leaseMs / 6);
     let failure: { error: unknown } | undefined;
-    this.#call = { offset: delivery.offset, since: now() };
+    const since = now();
+    this.#call = { offset: delivery.offset, since };
     try {
       await this.handler(delivery);
     } catch (error) {
@@ -410,6 +439,7 @@ export class Consumer {
     this.#call = undefined;
     clearInterval(timer);
     await renewals.finally(() => failure ?? this.#pass(passed));
+    this.#workMs += Math.max(ENTRY_WORK_MS, now() - since);
     const silenceMs = now() - this.#sentAt;
     if (silenceMs > this.#leaseMs) {
       this.#warnings.say(`could not renew its lease for ${Math.round(silenceMs / 1_000)} s: the handler of offset ${delivery.offset} has blocked the event loop, `
@@ -422,8 +452,8 @@ export class Consumer {
   async #wait(ms: number, outage: string): Promise<void> {
     for (const end = now() + ms; now() < end; ) {
       const isTold = (this.#stored?.waiting ?? '') === outage && this.#stored?.failing?.[0] === this.#position.failing?.[0];
-      if (!isTold || now() >= this.#sentAt + this.#leaseMs / 3) await this.#store({ waiting: outage });
-      await this.#watch(Math.max(1, Math.min(POLL_MS, this.#leaseMs / 3, end - now())));
+      if (!isTold || this.#isRenewalDue()) await this.#store({ waiting: outage });
+      await this.#watch(Math.max(1, Math.min(POLL_MS, this.#leaseMs / 6, end - now())));
     }
   }
 
@@ -452,8 +482,10 @@ async function unlessTrimmed<T>(read: Promise<T>): Promise<T | TrimmedError> {
 
 /** The reason of a `HandlerUnavailableError`, also if that is the cause of the error; otherwise nothing. */
 function outageIn(error: unknown, depth = 20): string {
-  if (error instanceof HandlerUnavailableError) return printable(error.message, 300) || 'it is unavailable';
-  return error instanceof Error && depth > 0 ? outageIn(error.cause, depth - 1) : '';
+  const { name, message, cause } = Object(error) as Partial<Error>;
+  // Only the name tells the error of an older copy of this package.
+  if (error instanceof HandlerUnavailableError || name === 'HandlerUnavailableError') return printable(message ?? '', 300) || 'it is unavailable';
+  return cause && depth > 0 ? outageIn(cause, depth - 1) : '';
 }
 
 function printable(text: string, length: number): string {

@@ -6,6 +6,7 @@ import type { Entry } from './entry.js';
 import { ConflictError, ErasedError } from './errors.js';
 import type { Appended, DecideAllOptions } from './options.js';
 import { now, pause } from './time.js';
+import { membersOf } from './values.js';
 import { Witness } from './witness.js';
 
 type Decided = Record<string, readonly unknown[] | null | undefined> | null | undefined;
@@ -24,8 +25,8 @@ export class Decider<T> {
     streams: readonly string[],
     private readonly options: DecideAllOptions,
   ) {
-    const start = new Map(Object.entries(options.start ?? {}));
-    if (!Array.isArray(streams) || typeof (options.start ?? {}) !== 'object' || streams.length === 0 || [...start.keys()].some((stream) => !streams.includes(stream))) {
+    const start = new Map(membersOf(options.start ?? {}, 'start', "{ 'order-17': 1200 }"));
+    if (!Array.isArray(streams) || streams.length === 0 || [...start.keys()].some((stream) => !streams.includes(stream))) {
       throw new TypeError('Expected an array of streams, and as start an object with an offset for some of these');
     }
     // From 0, a node refuses a trimmed stream.
@@ -35,11 +36,12 @@ export class Decider<T> {
 
   async run(decision: DecisionOfAll<T>, queue: AppendQueue): Promise<Appended | undefined> {
     const { signal } = this.options;
+    await queue.order.turn({ signal, timeoutMs: this.#deadline - now() });
     for (let conflicts = 1; ; conflicts++) {
       const end = await this.#read();
       const decided = (await decision(Object.fromEntries([...this.#streams].map(([stream, { entries }]) => [stream, [...entries]])))) ?? {};
       if (Array.isArray(decided) && decided.length > 0) throw new TypeError('Expected an array of values for each stream, not one array');
-      const values = Object.entries(decided).flatMap(([stream, some]) => (some === null || some === undefined || some.length === 0 ? [] : [[stream, some] as const]));
+      const values = membersOf(decided, 'A decision', "{ 'order-17': [value] }").flatMap(([stream, some]) => (some === null || some === undefined || some.length === 0 ? [] : [[stream, some] as const]));
       if (values.length === 0) return undefined;
       const expect = Object.fromEntries([...this.#streams.keys()].map((stream) => [stream, end]));
       try {

@@ -72,3 +72,15 @@ export class OutcomeUnknownError extends LogError {
 export class HandlerUnavailableError extends Error {
   override name = 'HandlerUnavailableError';
 }
+
+// A program that uses both `import` and `require` has two copies of each class. A shared mark lets `instanceof` accept both.
+const shared = { LogError, RefusedError, ConflictError, LogReplacedError, ErasedError, TrimmedError, UnavailableError, OutcomeUnknownError, HandlerUnavailableError };
+for (const [name, type] of Object.entries(shared)) {
+  const mark = Symbol.for(`replicated-log.${name}`);
+  Object.defineProperty(type.prototype, mark, { value: true });
+  Object.defineProperty(type, Symbol.hasInstance, {
+    value(this: unknown, error: unknown): boolean {
+      return this === type ? mark in Object(error) : Function.prototype[Symbol.hasInstance].call(this, error);
+    },
+  });
+}

@@ -162,7 +162,9 @@ export class Log {
 
   async #erase(selection: object, { reason = '', until, signal, timeoutMs }: EraseOptions): Promise<Erased> {
     const body = JSON.stringify({ ...selection, reason, until: until?.toISOString() });
-    const { offset, before } = (await this.#calls.nodes.call<Erased>({ path: 'v1/erase', deadline: this.#calls.deadline(timeoutMs), body, signal })).body;
+    const limit = timeoutMs === undefined ? undefined : this.#calls.deadline(timeoutMs);
+    const send = () => this.#calls.nodes.call<Erased>({ path: 'v1/erase', deadline: limit ?? this.#calls.deadline(), body, signal });
+    const { offset, before } = (await this.#queue.order.erase({ signal, timeoutMs }, send)).body;
     return { offset, before };
   }
 
@@ -192,8 +194,9 @@ export class Log {
     await new Consumer(this.#calls, name, streams, handler as (entry: Delivery) => unknown, options).run();
   }
 
-  /** Finishes the waiting appends, and closes the connections. Abort consumers first, so that they can release their names. */
+  /** Finishes the waiting appends and erasures, and closes the connections. Abort consumers first, so that they can release their names. */
   async close(): Promise<void> {
+    if (this.#queue.order.hasErasures) await this.#queue.order.turn(); // a closed client would not send them
     this.#calls.nodes.isClosed = true;
     await this.#queue.finished();
     this.#calls.nodes.close();

@@ -112,6 +112,8 @@ export interface ConsumeOptions {
   attempts?: number;
   /** How long this instance may be silent before another one takes over. Default: 15 s. */
   leaseMs?: number;
+  /** With little work, the position is stored this often; a crash repeats the entries of that time. Default: 7 s. */
+  positionPeriodMs?: number;
   /** After so many entries in a row are set aside, further failures count as an outage. Default: no limit. */
   pauseAfter?: number;
   /** Where a consumer without a position begins. Default: `'oldest'`. */

@@ -6,6 +6,9 @@ import * as timers from 'node:timers';
 export const { setTimeout, clearTimeout, setInterval, clearInterval } = timers;
 export const now = performance.now.bind(performance);
 
+/** A longer timer would end at once. */
+export const MAX_TIMER_MS = 2 ** 31 - 1;
+
 /** Waits, but not beyond an abort. */
 export function pause(ms: number, signal?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {

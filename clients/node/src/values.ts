@@ -16,6 +16,15 @@ function refuseLoss(this: Record<string, unknown>, name: string, value: unknown)
   return value;
 }
 
+/** `Object.entries` would find nothing in a Map, and the characters in a string. */
+export function membersOf<T>(given: Readonly<Record<string, T>>, name: string, example: string): [string, T][] {
+  const isEmptyArray = Array.isArray(given) && given.length === 0;
+  if (typeof given !== 'object' || given === null || (Symbol.iterator in given && !isEmptyArray)) {
+    throw new TypeError(`${name} must be an object, as in ${example}, not a value of the type ${kindOf(given)}`);
+  }
+  return Object.entries(given);
+}
+
 export function textOf(value: unknown): string {
   const text = typeof value === 'string' ? value : (JSON.stringify(value, refuseLoss) as string | undefined);
   if (text === undefined) throw new TypeError(`A value of the type ${typeof value} cannot be stored as JSON`);

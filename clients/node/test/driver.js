@@ -11,7 +11,7 @@ async function messages(entries, most) {
   return found.join(' ');
 }
 
-async function consume(log, streams, count, { attempts, pause_after: pauseAfter, start }) {
+async function consume(log, streams, count, { attempts, pause_after: pauseAfter, position_period: period, start }) {
   const seen = [];
   const stop = new AbortController();
   const handle = async ({ message, generation, attempt }) => {
@@ -20,18 +20,26 @@ async function consume(log, streams, count, { attempts, pause_after: pauseAfter,
     if (message === 'bad') throw new Error('no such product');
     if (seen.length < { away: 3, slow: 5 }[message]) throw new HandlerUnavailableError('no database');
   };
-  await log.consume('c', streams, handle, { attempts: attempts && Number(attempts), pauseAfter: pauseAfter && Number(pauseAfter), start, signal: stop.signal });
+  await log.consume('c', streams, handle, { attempts: attempts && Number(attempts), pauseAfter: pauseAfter && Number(pauseAfter), positionPeriodMs: period && 1_000 * period, start, signal: stop.signal });
   return seen.join(' ');
 }
 
 const selected = ({ path, value, contains, case: anyCase }) => ({ where: path && { [path]: value }, contains, ignoreCase: !!anyCase });
 const ok = () => 'ok';
+
+function begin(log, stream, value) {
+  const counts = [];
+  if (value === '(erase)') return log.erase(stream).then(ok);
+  if (value === '(count)') return log.decide(stream, (entries) => void counts.push(entries.length)).then(() => counts[0]);
+  return log.append(stream, value.replace('!', ''), { expect: value.endsWith('!') ? { [stream]: null } : undefined }).then(ok);
+}
+
 const calls = {
   append: (log, stream, [value], { key, since, expect }) =>
     log.append(stream, value, { key, since: since && Number(since), expect: expect && { [stream]: null } }).then(ok),
   'append-many': (log, stream, [count]) => Promise.all(Array.from({ length: count }, (_, i) => log.append(stream, i + 1))).then(ok),
   'append-each': (log, stream, values) => Promise.all(values.map((value) =>
-    log.append(stream, value.replace('!', ''), { expect: value.endsWith('!') ? { [stream]: null } : undefined }).then(ok, ({ type }) => type),
+    begin(log, stream, value).catch(({ type }) => type),
   )).then((outcomes) => outcomes.join(' ')),
   'append-all': (log, stream, [value, other, second]) => log.appendAll({ [stream]: [value], [other]: [second] }).then(ok),
   decide: (log, stream, _, { from = 0, erased }) =>

@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { after, beforeEach, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -309,4 +310,49 @@ test('stops the consumers of a test before the next one', async () => {
 
   assert.equal(await Promise.race([consumer, sleep(100, 'still runs')]), undefined);
   await fixture.stop();
+});
+
+test('the errors of the copy that require loads count as its own', async () => {
+  const other = createRequire(import.meta.url)('replicated-log');
+  class Maintenance extends other.HandlerUnavailableError {
+    name = 'Maintenance';
+  }
+  await log.append('a', 'good');
+  const stop = new AbortController();
+  let calls = 0;
+  await log.consume('c', 'a', () => {
+    if (++calls === 1) throw new Maintenance('no database');
+    stop.abort();
+  }, { attempts: 1, signal: AbortSignal.any([stop.signal, AbortSignal.timeout(20_000)]) });
+  assert.deepEqual(await data(log.read('failed:c')), []);
+
+  const conflict = await log.append('a', 'again', { expect: { a: null } }).catch((error) => error);
+  assert.notEqual(other.ConflictError, ConflictError);
+  assert.deepEqual([other.ConflictError, other.LogError, other.TrimmedError].map((type) => conflict instanceof type), [true, true, false]);
+  assert.equal(new other.HandlerUnavailableError() instanceof Maintenance, false);
+});
+
+test('a Map or a string in the place of an object is an error', async () => {
+  await assert.rejects(data(log.read('a', { where: 'type=paid' })), /where must be an object.*String/);
+  await assert.rejects(data(log.read('a', { where: new Map([['type', 'paid']]) })), /where must be an object.*Map/);
+  await assert.rejects(data(log.read('a', { contains: /paid/ })), /contains must be a string/);
+  await assert.rejects(log.append('a', 1, { expect: new Map([['a', null]]) }), /expect must be an object/);
+  await assert.rejects(log.appendAll(new Map([['a', [1]]])), /values must be an object/);
+  await assert.rejects(log.decideAll(['a'], () => new Map([['a', [1]]])), /decision must be an object/);
+  await assert.rejects(log.decideAll(['a'], () => ({ a: [1] }), { start: new Map() }), /start must be an object/);
+  assert.deepEqual(await data(log.read('a')), []);
+});
+
+test('an aborted erasure frees the appends behind it', async () => {
+  const stop = new AbortController();
+  const calls = [log.append('a', 'one'), assert.rejects(log.erase('a', { signal: stop.signal }), { name: 'AbortError' }), log.append('a', 'two')];
+  stop.abort();
+  await Promise.all(calls);
+  assert.deepEqual(await data(log.read('a')), ['one', 'two']);
+});
+
+test('the close finishes an erasure', async () => {
+  const closing = Log.fromEnv();
+  await Promise.all([closing.append('a', 'secret'), closing.erase('a'), closing.close()]);
+  await assert.rejects(data(log.read('a')), { name: 'ErasedError' });
 });

@@ -40,7 +40,7 @@ async def consume(log, streams, count, options):
     async def handle_async(entry):
         handle(entry)
 
-    given = {name: int(options[name]) for name in ("attempts", "pause_after") if name in options}
+    given = {name: int(options[name]) for name in ("attempts", "pause_after", "position_period") if name in options}
     given |= {"start": options["start"]} if "start" in options else {}
     await done(log.consume("c", streams, handle_async if IS_ASYNC else handle, stop=stop, **given))
     return " ".join(seen)
@@ -50,11 +50,17 @@ async def outcomes(log, stream, values):
     """Starts all appends before the first one has its answer. Threads have no order among each other, so they take turns."""
 
     async def append(value):
+        counts = []
         try:
-            await done(log.append(stream, value.rstrip("!"), expect={stream: None} if value.endswith("!") else None))
+            if value == "(erase)":
+                await done(log.erase(stream, "a test"))
+            elif value == "(count)":
+                await done(log.decide(stream, lambda entries: counts.append(str(len(entries)))))
+            else:
+                await done(log.append(stream, value.rstrip("!"), expect={stream: None} if value.endswith("!") else None))
         except client.RefusedError as refusal:
             return refusal.type
-        return "ok"
+        return "".join(counts) or "ok"
 
     return await asyncio.gather(*map(append, values))
 

@@ -363,3 +363,8 @@ def test_says_why_a_consumer_is_held_up(log, hangs, why):
 
     assert failures["c"].startswith(why)
     assert log.consumer_failures() == {}
+
+
+def test_a_text_is_no_filter(log):
+    with pytest.raises(TypeError, match="must be a dict"):
+        log.read("a", where="type=paid")

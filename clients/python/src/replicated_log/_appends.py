@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import Any
 
 from ._nodes import FINAL_FOR_ALL_TRIES, Answer, Failure, Nodes, Tries, judge
+from ._order import CallOrder
 from ._steps import Steps
 from ._types import Appended, LogError, OutcomeUnknownError, RefusedError, UnavailableError
 
@@ -28,7 +29,9 @@ SKIPPED = 424
 class Pending:
     """One append, from its call to its outcome."""
 
-    __slots__ = ("members", "key", "has_own_key", "count", "since", "may_be_stored", "patience", "deadline", "outcome", "notify")
+    __slots__ = (
+        "members", "key", "has_own_key", "count", "since", "may_be_stored", "patience", "deadline", "outcome", "notify", "number",
+    )
 
     def __init__(self, members: bytes, count: int, key: str, has_own_key: bool, since: int | None) -> None:
         self.members = members  # of its line, with the closing brace
@@ -41,6 +44,7 @@ class Pending:
         self.patience = 0.0  # until the first try, each success of the queue moves the deadline this far ahead
         self.outcome: Appended | LogError | None = None
         self.notify: Callable[[], object] = bool
+        self.number = 0  # in the order of the calls
 
     def line(self) -> bytes:
         """A node that has forgotten keys since that offset refuses a repeat, instead of storing it twice."""
@@ -67,16 +71,24 @@ class AppendQueue:
         self._succeeded = float("-inf")
         self._bytes = 0
         self.size = 0
+        self.order = CallOrder()
 
     def add(self, append: Pending) -> None:
         if self.size == 0:
             self._tries = Tries(self._nodes)
+        append.number = self.order.begin()
         self.size += 1
         self._bytes += len(append.members)
         if self._nodes.is_closed:
             self.give_up(append, "The client is closed")
         else:
             self._waiting.append(append)
+
+    def held(self) -> Pending | None:
+        """The next append, if an erasure keeps it back."""
+        while self._waiting and self._waiting[0].outcome is not None:
+            self._waiting.popleft()
+        return self._waiting[0] if self._waiting and self.order.is_held(self._waiting[0].number) else None
 
     def is_full(self) -> bool:
         return self.size >= QUEUE_APPENDS or self._bytes >= QUEUE_BYTES
@@ -101,6 +113,7 @@ class AppendQueue:
             self.size -= 1
             self._bytes -= len(append.members)
             append.notify()
+            self.order.end(append.number)
 
     def _refuse(self, append: Pending, refusal: RefusedError) -> None:
         is_final = not append.may_be_stored or refusal.status in FINAL_FOR_ALL_TRIES
@@ -136,7 +149,7 @@ class AppendQueue:
             append = self._waiting[0]
             if append.outcome is None:
                 size, messages = size + len(append.members), messages + append.count
-                if request and (size > REQUEST_BYTES or messages > REQUEST_MESSAGES):
+                if self.order.is_held(append.number) or request and (size > REQUEST_BYTES or messages > REQUEST_MESSAGES):
                     break
                 request.append(append)
             self._waiting.popleft()

@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
@@ -9,10 +10,12 @@ from typing import Any, Literal, TypeAlias
 from uuid import UUID
 
 from . import _settings
+from ._appends import Pending
 from ._calls import Calls, Start, Where, WriteConcern, filter_of
 from ._consumer import Consumer, Options
 from ._decisions import Decision
-from ._event_loop import EventLoop
+from ._eager import Later, eager
+from ._event_loop import TICKETS, EventLoop
 from ._nodes import Nodes
 from ._steps import Emit, Steps, Stopped, T
 from ._types import Appended, Delivery, Entry, Erased, StreamInfo
@@ -54,7 +57,8 @@ class AsyncLog:
         log._calls.nodes.follows_fixture = True
         return log
 
-    async def append(
+    @eager
+    def append(
         self,
         stream: str,
         value: object,
@@ -64,11 +68,12 @@ class AsyncLog:
         expect: Mapping[str, int | None] | None = None,
         w: WriteConcern | None = None,
         timeout: float | None = None,
-    ) -> Appended:
+    ) -> Later[Appended]:
         """Stores a text as it is, and any other value as JSON. See `append_all` for the options."""
-        return await self.append_all({stream: [value]}, key=key, since=since, expect=expect, w=w, timeout=timeout)
+        return self.append_all({stream: [value]}, key=key, since=since, expect=expect, w=w, timeout=timeout)
 
-    async def append_all(
+    @eager
+    def append_all(
         self,
         values: Mapping[str, Iterable[object]],
         *,
@@ -77,19 +82,19 @@ class AsyncLog:
         expect: Mapping[str, int | None] | None = None,
         w: WriteConcern | None = None,
         timeout: float | None = None,
-    ) -> Appended:
+    ) -> Later[Appended]:
         """Stores the values of each stream: all of them once, or none.
 
         With the same `key`, a later call stores nothing either. `expect` says for some streams that they have no entry from an
         offset on, or with None that they are empty; otherwise the call raises ConflictError.
         A late repeat passes the `since` of its OutcomeUnknownError, so that a forgotten key stores no second copy.
-        Appends that wait at the same time share a request, and keep their order.
+        Appends that wait at the same time share a request, and keep their order. The values are taken at the call.
         """
-        return await self._here().append(self._calls.pending(values, timeout, key=key, since=since, expect=expect, w=w))
+        append = self._calls.pending(values, timeout, key=key, since=since, expect=expect, w=w)
+        return self._append(next(TICKETS), append, timeout)
 
     async def ready(self) -> None:
         """Waits while the queue of appends is full. Call it before each append that you start as a task."""
-        await asyncio.sleep(0)  # the task of the last append has not begun yet
         await self._here().ready()
 
     def read(
@@ -164,7 +169,8 @@ class AsyncLog:
         steps = self._calls.follow(streams, selected, start, since, witness, erasures, caught_up, self._is_stopped(stop))
         return self._items(steps, self._is_stopped(stop))
 
-    async def decide(
+    @eager
+    def decide(
         self,
         stream: str,
         decision: Callable[[list[Entry]], Decided[Iterable[object]]],
@@ -172,15 +178,17 @@ class AsyncLog:
         start: int = 0,
         accept_erased: bool = False,
         timeout: float | None = None,
-    ) -> Appended | None:
+    ) -> Later[Appended | None]:
         """Reads a stream, and appends the values that `decision` returns. After a faster writer, it decides again.
 
         Returns None if there is nothing to append. The read begins at `start`, such as the offset of a snapshot.
         Raises TrimmedError or ErasedError if entries from there on are lost; `accept_erased` leaves erased ones out instead.
         """
-        return await self._here().run(Decision(self._calls, [stream], {stream: start}, accept_erased, timeout).of_one(decision))
+        call = Decision(self._calls, [stream], {stream: start}, accept_erased, timeout)
+        return self._decide(next(TICKETS), call, call.of_one(decision), timeout)
 
-    async def decide_all(
+    @eager
+    def decide_all(
         self,
         streams: Sequence[str],
         decision: Callable[[dict[str, list[Entry]]], Decided[Mapping[str, Iterable[object]]]],
@@ -188,17 +196,20 @@ class AsyncLog:
         start: Mapping[str, int] | None = None,
         accept_erased: bool = False,
         timeout: float | None = None,
-    ) -> Appended | None:
+    ) -> Later[Appended | None]:
         """As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `append_all`."""
-        return await self._here().run(Decision(self._calls, streams, start or {}, accept_erased, timeout).of_all(decision))
+        call = Decision(self._calls, streams, start or {}, accept_erased, timeout)
+        return self._decide(next(TICKETS), call, call.of_all(decision), timeout)
 
-    async def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
+    @eager
+    def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Later[Erased]:
         """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
-        return await self._here().run(self._calls.erase({"streams": streams}, until, reason))
+        return self._erase(next(TICKETS), self._calls.erase({"streams": streams}, until, reason))
 
-    async def erase_entry(self, offset: int, reason: str = "") -> Erased:
+    @eager
+    def erase_entry(self, offset: int, reason: str = "") -> Later[Erased]:
         """Erases one message."""
-        return await self._here().run(self._calls.erase({"offset": offset}, None, reason))
+        return self._erase(next(TICKETS), self._calls.erase({"offset": offset}, None, reason))
 
     def streams(self, prefix: str = "") -> AsyncIterator[StreamInfo]:
         """Yields the streams whose names start with a prefix, in the order of their names, as one node knows them."""
@@ -216,6 +227,7 @@ class AsyncLog:
         *,
         attempts: int | None = None,
         lease: float = 15,
+        position_period: float = 7,
         pause_after: int | None = None,
         start: Literal["oldest", "end"] = "oldest",
         erasures: bool = False,
@@ -227,13 +239,14 @@ class AsyncLog:
         active. Another one takes over once that has been silent for `lease` seconds. After `pause_after` entries in a row are
         set aside, further failures count as an outage. A consumer without a position begins at `start`.
         With `erasures`, the handler also gets the erasures of these streams, and none of those is set aside.
+        With little work, the position is stored every `position_period` seconds; a crash repeats the entries of that time.
         """
-        options = Options(attempts, lease, pause_after, start, erasures)
+        options = Options(attempts, lease, pause_after, start, erasures, position_period)
         await self._here().run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     async def close(self) -> None:
         """Finishes the waiting appends, and closes the connections. Stop consumers first, so that they release their names."""
-        await asyncio.sleep(0)  # the task of the last append may not have begun yet
+        await self._here().finish_erasures()
         self._calls.nodes.is_closed = True
         await self._here().close()
 
@@ -242,6 +255,17 @@ class AsyncLog:
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
+
+    async def _append(self, ticket: int, append: Pending, timeout: float | None) -> Appended:
+        append.deadline = self._calls.deadline(timeout)  # the caller may have kept the coroutine for a while
+        return await self._here().append(append, ticket)
+
+    async def _decide(self, ticket: int, decision: Decision, steps: Steps[T], timeout: float | None) -> T:
+        decision.deadline = self._calls.deadline(timeout)
+        return await self._here().in_turn(ticket, steps, timeout=decision.deadline - time.monotonic())
+
+    async def _erase(self, ticket: int, steps: Steps[Erased]) -> Erased:
+        return await self._here().in_turn(ticket, steps, is_erasure=True)
 
     def _is_stopped(self, stop: asyncio.Event | None) -> Callable[[], bool]:
         return lambda: self._calls.nodes.is_closed or stop is not None and stop.is_set()

@@ -54,6 +54,8 @@ def path_of(streams: str | None) -> str:
 
 def filter_of(where: Where | None, contains: str | Sequence[str] | None, by: str | None, ignore_case: bool) -> Query:
     """The parameters of a read. The node checks them."""
+    if where is not None and not isinstance(where, Mapping):
+        raise TypeError('`where` must be a dict, as in {"customer.id": 17}')
     if not all(isinstance(value, (str, int, float)) for value in (where or {}).values()):
         raise TypeError('Each value of `where` must be a str, a number or a bool, as in {"customer.id": 17}')
     conditions = [f"{path}={text_of(value)}" for path, value in (where or {}).items()]

@@ -1,8 +1,10 @@
 """One instance of a consumer. docs/positions.md has the rules, and the format of a position."""
 
 import inspect
+import math
 import os
 import re
+import secrets
 import socket
 import time
 import uuid
@@ -31,7 +33,14 @@ from ._types import (
 from ._values import text_of
 from ._witness import Witness
 
-PROGRESS_SECONDS = 1
+# A position that saves much of the handler's time does not wait for its period. Each entry counts as some work.
+MUCH_WORK_MS = 1_000
+ENTRY_WORK_MS = 10
+MIN_PERIOD_SECONDS = 1
+
+# The log stores the key with each position, where a UUID would be a sixth of the bytes.
+KEY_BYTES = 9
+
 REFRESH_SECONDS = 3_600
 REQUEST_SECONDS = 10
 RELEASE_SECONDS = 5
@@ -60,12 +69,15 @@ class Options:
     pause_after: int | None
     start: Literal["oldest", "end"]
     erasures: bool
+    position_period: float
 
     def __post_init__(self) -> None:
         if self.attempts is not None and self.attempts < 1 or not 1 <= self.lease <= 3_600:
             raise ValueError("attempts must be at least 1, and the lease from 1 to 3,600 s")
         if self.pause_after is not None and self.pause_after < 1 or self.start not in ("oldest", "end"):
             raise ValueError('pause_after must be at least 1, and start "oldest" or "end"')
+        if not 1 <= self.position_period <= 30:
+            raise ValueError("position_period must be from 1 to 30 s")
 
 
 class Consumer:
@@ -98,7 +110,9 @@ class Consumer:
         self._stored: dict[str, Any] = {}  # empty before the first position in this log
         self._position: dict[str, Any] = {}  # the next one to store
         self._sent = float("-inf")  # when this instance sent the stored position; its lease starts then
+        self._watched = float("-inf")  # when it last looked for the position of another writer
         self._has_progress = False
+        self._work_ms = 0.0  # of the handler, since the stored position
         self._suspects = 0  # so many entries below `_suspect_end` may have ended the previous owner
         self._suspect_end = 0
         self._errors: dict[str, str] = {}  # by the offset of the failing entry
@@ -227,16 +241,27 @@ class Consumer:
             yield from self._calls.nodes.tell(f"v1/consumers/{self._name}/errors", text_of(self._errors).encode())
         values = {self._failed: [record], self._own: [text_of(position)]} if record else {self._own: [text_of(position)]}
         sent = time.monotonic()
-        append = self._calls.pending(values, seconds, expect={self._own: self._expected}, log_id=self._witness.log_id)
+        key = secrets.token_urlsafe(KEY_BYTES)
+        append = self._calls.pending(values, seconds, key=key, expect={self._own: self._expected}, log_id=self._witness.log_id)
         stored = yield from append_alone(self._calls.nodes, append, self._witness.last_entry)
         self._expected, self._sent = stored.offset + stored.count, sent
-        self._stored, self._position, self._has_progress = position, dict(position), False
+        self._stored, self._position, self._has_progress, self._work_ms = position, dict(position), False, 0
+
+    def _progress_due(self) -> float:
+        """A standby takes handled entries for unread ones until the position is stored. So that happens well within the lease."""
+        has_trouble = "failing" in self._stored or "waiting" in self._stored or is_retrying(self._stored)
+        is_urgent = has_trouble or self._work_ms >= MUCH_WORK_MS
+        return self._sent + min(MIN_PERIOD_SECONDS if is_urgent else self._options.position_period, self._lease / 2)
+
+    def _is_renewal_due(self) -> bool:
+        return time.monotonic() >= self._sent + self._lease / 2
 
     def _release(self) -> Steps[None]:
         yield from self._store(dict.fromkeys((*_OF_OWNER, "attempts")), seconds=RELEASE_SECONDS)
 
     def _watch(self, wait_ms: int) -> Steps[None]:
         """Waits, and ends the turn if another writer stores a position."""
+        self._watched = time.monotonic()
         try:
             if not (yield from self._page(self._own, {"from": self._expected, "limit": 1, "waitMs": wait_ms})).entries:
                 return
@@ -246,7 +271,7 @@ class Consumer:
 
     def _renew(self) -> Steps[None]:
         """Runs beside the handler."""
-        if self._interruption is None:
+        if self._interruption is None and self._is_renewal_due():
             try:
                 yield from self._store()
             except LogError as error:
@@ -284,6 +309,7 @@ class Consumer:
     def _take_over(self) -> Steps[None]:
         is_new = self._stored.get("owner") != self._self
         yield from self._store({"takeOvers": None})
+        self._work_ms = MUCH_WORK_MS  # a person waits for the first progress after a start, or after an operator's change
         if is_new:
             self._suspect_end = self._expected
             LOGGER.info("Consumer %s is active as %s, from offset %s", self._name, self._self, self._position["next"])
@@ -298,8 +324,9 @@ class Consumer:
     def _work(self) -> Steps[None]:
         """Handles one page."""
         offset = self._position["next"]
+        left_ms = math.ceil(1000 * (self._progress_due() - time.monotonic())) if self._has_progress else POLL_MS
         try:
-            query: dict[str, object] = {"limit": self._page_entries, "waitMs": 250 if self._has_progress else POLL_MS}
+            query: dict[str, object] = {"limit": self._page_entries, "waitMs": max(0, min(left_ms, POLL_MS))}
             page = yield from self._page(self._streams, {"from": offset, **query})
         except TrimmedError as trimmed:
             return (yield from self._pass_trim({"next": trimmed.start}, trimmed.start))
@@ -317,9 +344,9 @@ class Consumer:
             elif self._reads(entry.stream):
                 yield from self._handle(entry, entry.offset, self._position.get("generation", 0), {"next": entry.offset + 1})
         self._position["next"] = page.next
-        if time.monotonic() >= self._sent + (PROGRESS_SECONDS if self._has_progress else REFRESH_SECONDS):
+        if time.monotonic() >= (self._progress_due() if self._has_progress else self._sent + REFRESH_SECONDS):
             yield from self._store({"attempts": 0})
-        elif not page.entries:
+        elif time.monotonic() >= max(self._sent, self._watched) + MIN_PERIOD_SECONDS:
             yield from self._watch(0)
 
     def _pass_trim(self, passed: dict[str, Any], start: int) -> Steps[None]:
@@ -389,8 +416,8 @@ class Consumer:
                 raise Stopped
             # The next owner counts these attempts if the entry ends this process.
             self._position["attempts"] = max(2, failures + 1) if is_suspect else 0
-            due = self._sent + min(self._lease / 3, PROGRESS_SECONDS if self._has_progress else self._lease)
-            if is_suspect or self._stored.get("attempts") or time.monotonic() >= due:
+            is_due = self._has_progress and self._work_ms >= MUCH_WORK_MS and time.monotonic() >= self._progress_due()
+            if is_suspect or self._stored.get("attempts") or is_due or self._is_renewal_due():
                 yield from self._store()
             error = yield from self._deliver(entry, generation, failures + 1)
             if error is None:
@@ -446,9 +473,10 @@ class Consumer:
             entry.log_id, entry.offset, entry.timestamp, entry.stream, entry.by, False, entry.message, generation, attempt,
             erasure=entry.erasure, epoch=entry.epoch,
         )
-        self._call = (entry.offset, time.monotonic())
+        begun = time.monotonic()
+        self._call = (entry.offset, begun)
         try:
-            result = yield Call(self._handler, delivery, self._renew, self._lease / 3)
+            result = yield Call(self._handler, delivery, self._renew, self._lease / 6)
             if inspect.isgenerator(result) or inspect.isasyncgen(result):
                 raise WrongFunctionError("A handler must not be a generator")
         except WrongFunctionError:
@@ -458,6 +486,7 @@ class Consumer:
             return error
         finally:
             self._call = None
+        self._work_ms += max(ENTRY_WORK_MS, 1000 * (time.monotonic() - begun))
         silence = time.monotonic() - self._sent
         if silence > self._lease and self._interruption is None:
             LOGGER.warning(
@@ -477,9 +506,9 @@ class Consumer:
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             is_told = self._stored.get("waiting", "") == outage and self._stored.get("failing") == self._position.get("failing")
-            if not is_told or time.monotonic() >= self._sent + self._lease / 3:
+            if not is_told or self._is_renewal_due():
                 yield from self._store({"waiting": outage})
-            yield from self._watch(max(1, round(1000 * min(POLL_MS / 1000, self._lease / 3, end - time.monotonic()))))
+            yield from self._watch(max(1, round(1000 * min(POLL_MS / 1000, self._lease / 6, end - time.monotonic()))))
 
     def _set_aside(self, entry: Entry, attempts: int, why: str, passed: dict[str, Any]) -> Steps[None]:
         # The stream and the offset come first, because the log finds the record by them when the entry is erased.

@@ -21,7 +21,7 @@ class Decision:
             raise ValueError("Expected a list of streams, and as `start` a dict with an offset for some of these")
         self._calls = calls
         self._accept_erased = accept_erased
-        self._deadline = calls.deadline(timeout)
+        self.deadline = calls.deadline(timeout)
         self._entries: dict[str, list[Entry]] = {require_stream(stream): [] for stream in streams}
         self._next = {stream: start.get(stream, 0) for stream in streams}  # from 0, a node refuses a trimmed stream
         self._witness = Witness()
@@ -45,14 +45,14 @@ class Decision:
             messages = {stream: texts for stream, some in values.items() if (texts := self._calls.messages(some))}
             if not messages:
                 return None
-            expect, left = dict.fromkeys(self._entries, end), self._deadline - time.monotonic()
+            expect, left = dict.fromkeys(self._entries, end), self.deadline - time.monotonic()
             try:
                 stored: Appended = yield Enqueue(self._calls.pending(messages, left, expect=expect, log_id=self._witness.log_id))
                 return stored
             except ConflictError:
                 conflicts += 1
                 yield Pause(random.uniform(0, min(0.2, 0.005 * conflicts)))
-                if time.monotonic() >= self._deadline:
+                if time.monotonic() >= self.deadline:
                     raise
 
     def _read(self) -> Steps[int]:
@@ -60,7 +60,7 @@ class Decision:
         end = None
         for stream, entries in self._entries.items():
             while end is None or self._next[stream] < end:
-                page = yield from self._calls.page(stream, self._witness, {"from": self._next[stream]}, self._deadline)
+                page = yield from self._calls.page(stream, self._witness, {"from": self._next[stream]}, self.deadline)
                 if page.body.get("erased") and not self._accept_erased:
                     why = f"{stream} has erased entries, so its state is unknown; `accept_erased` decides without them"
                     raise ErasedError(why, type="erased")

@@ -1,7 +1,9 @@
 """Carries steps out in an event loop."""
 
 import asyncio
+import heapq
 import inspect
+import itertools
 from collections.abc import AsyncGenerator, Callable
 from typing import Any, cast
 
@@ -11,7 +13,10 @@ from . import _settings
 from ._appends import AppendQueue, Pending
 from ._nodes import LOGGER, Nodes
 from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn
-from ._types import Appended, OutcomeUnknownError
+from ._types import Appended, OutcomeUnknownError, UnavailableError
+
+# A call draws its ticket at once, although its task may begin after that of a later call.
+TICKETS = itertools.count()
 
 
 class EventLoop:
@@ -23,6 +28,7 @@ class EventLoop:
         self._queue = AppendQueue(nodes)
         self._sender: asyncio.Task[None] | None = None
         self._has_room = asyncio.Event()
+        self._arrived: list[tuple[int, Callable[[], object]]] = []  # a heap, by the ticket
         self._lifetime: AsyncGenerator[None, None] | None = None
 
     async def run(self, steps: Steps[T]) -> T:
@@ -50,7 +56,7 @@ class EventLoop:
         if isinstance(step, Turn):
             return await self._turn(step.seconds)
         if isinstance(step, Enqueue):
-            return await self.append(step.append)
+            return await self.append(step.append, next(TICKETS))
         if isinstance(step, Call):
             return await self._call(step)
         if self._lifetime is None:
@@ -77,7 +83,48 @@ class EventLoop:
             return None
         return self._turns.release
 
-    async def append(self, append: Pending) -> Appended:
+    def _arrive(self, ticket: int, enter: Callable[[], object]) -> None:
+        """Lets a call enter the queue once the tasks of earlier calls have begun."""
+        heapq.heappush(self._arrived, (ticket, enter))
+        asyncio.get_running_loop().call_soon(self._admit, ticket)
+
+    def _admit(self, ticket: int) -> None:
+        while self._arrived and self._arrived[0][0] <= ticket:
+            heapq.heappop(self._arrived)[1]()
+
+    async def _admit_earlier_calls(self) -> None:
+        ticket = next(TICKETS)
+        await asyncio.sleep(0)
+        self._admit(ticket)
+
+    async def in_turn(self, ticket: int, steps: Steps[T], *, is_erasure: bool = False, timeout: float | None = None) -> T:
+        """Runs the steps once the earlier appends and erasures have their outcomes."""
+        order, turn, number = self._queue.order, asyncio.Event(), 0
+
+        def enter() -> None:
+            nonlocal number
+            number = order.begin(is_erasure)
+            order.at_turn(number, turn.set)
+            if not is_erasure:
+                order.end(number)
+
+        self._arrive(ticket, enter)
+        try:
+            try:
+                await asyncio.wait_for(turn.wait(), timeout)
+            except asyncio.TimeoutError:
+                raise UnavailableError("Not sent: earlier appends of this client are still waiting") from None
+            return await self.run(steps)
+        finally:
+            self._admit(ticket)
+            order.end(number)
+
+    def _enqueue(self, append: Pending) -> None:
+        self._queue.add(append)
+        if self._sender is None or self._sender.done():
+            self._sender = asyncio.get_running_loop().create_task(self._send_all())
+
+    async def append(self, append: Pending, ticket: int) -> Appended:
         loop = asyncio.get_running_loop()
         settled: asyncio.Future[None] = loop.create_future()
         timer: asyncio.TimerHandle
@@ -91,12 +138,11 @@ class EventLoop:
 
         timer = loop.call_later(self._queue.seconds_left(append), expire)
         append.notify = lambda: None if settled.done() else settled.set_result(None)
-        self._queue.add(append)
-        if self._sender is None or self._sender.done():
-            self._sender = loop.create_task(self._send_all())
+        self._arrive(ticket, lambda: self._enqueue(append))
         try:
             await settled
         except asyncio.CancelledError as cancellation:
+            self._admit(ticket)
             error = self._queue.give_up(append, "The call was cancelled")
             error = error or append.unknown("The call was cancelled as its answer came")
             if isinstance(error, OutcomeUnknownError):
@@ -109,16 +155,29 @@ class EventLoop:
     async def _send_all(self) -> None:
         try:
             while self._queue.size > 0:
+                if (held := self._queue.held()) is not None:
+                    await self._turn_of(held.number)
                 await self.run(self._queue.attempt(float("inf")))
                 self._has_room.set()
         finally:
             self._queue.give_up_all("The event loop ends")
             self._has_room.set()
 
+    async def _turn_of(self, number: int) -> None:
+        turn = asyncio.Event()
+        self._queue.order.at_turn(number, turn.set)
+        await turn.wait()
+
     async def ready(self) -> None:
+        await self._admit_earlier_calls()
         while self._queue.is_full():
             self._has_room.clear()
             await self._has_room.wait()
+
+    async def finish_erasures(self) -> None:
+        """A closed client would not send them."""
+        await self._admit_earlier_calls()
+        await self._turn_of(self._queue.order.behind_erasures())
 
     async def close(self) -> None:
         """The client is closed already, so the queue gets no further append."""

@@ -188,11 +188,11 @@ class Log:
 
     def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
         """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
-        return self._here().run(self._calls.erase({"streams": streams}, until, reason))
+        return self._here().erase(self._calls.erase({"streams": streams}, until, reason))
 
     def erase_entry(self, offset: int, reason: str = "") -> Erased:
         """Erases one message."""
-        return self._here().run(self._calls.erase({"offset": offset}, None, reason))
+        return self._here().erase(self._calls.erase({"offset": offset}, None, reason))
 
     def streams(self, prefix: str = "") -> Iterator[StreamInfo]:
         """Yields the streams whose names start with a prefix, in the order of their names, as one node knows them."""
@@ -210,6 +210,7 @@ class Log:
         *,
         attempts: int | None = None,
         lease: float = 15,
+        position_period: float = 7,
         pause_after: int | None = None,
         start: Literal["oldest", "end"] = "oldest",
         erasures: bool = False,
@@ -221,10 +222,11 @@ class Log:
         active. Another one takes over once that has been silent for `lease` seconds. After `pause_after` entries in a row are
         set aside, further failures count as an outage. A consumer without a position begins at `start`.
         With `erasures`, the handler also gets the erasures of these streams, and none of those is set aside.
+        With little work, the position is stored every `position_period` seconds; a crash repeats the entries of that time.
         """
         if inspect.iscoroutinefunction(handler):
             raise TypeError("An async function needs AsyncLog")
-        options = Options(attempts, lease, pause_after, start, erasures)
+        options = Options(attempts, lease, pause_after, start, erasures, position_period)
         self._here().run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     def close(self) -> None:

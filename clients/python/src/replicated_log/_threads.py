@@ -25,7 +25,7 @@ class Threads:
         self._queue = AppendQueue(nodes)
         self._changed = threading.Condition()  # guards the queue and `_is_sending`
         self._is_sending = False
-        self._appending: set[int] = set()  # the threads inside `append`
+        self._appending: set[int] = set()  # the threads inside `append` or `erase`
         self._requests: set[object] = set()  # under way
 
     def run(self, steps: Steps[T]) -> T:
@@ -74,11 +74,30 @@ class Threads:
             self.close_if_due()
         return append.result()
 
+    def erase(self, steps: Steps[T]) -> T:
+        """Keeps its place among the appends of other threads."""
+        thread = threading.get_ident()
+        if thread in self._appending:  # a signal handler
+            return self.run(steps)
+        order = self._queue.order
+        with self._changed:
+            number = order.begin(is_erasure=True)
+            try:
+                self._appending.add(thread)
+                order.at_turn(number, self._changed.notify_all)
+                self._changed.wait_for(lambda: order.is_turn(number))
+                return cast(T, self.advance(steps, self._carry_out_unlocked))
+            finally:
+                self._appending.discard(thread)
+                order.end(number)
+                self._changed.notify_all()
+                self.close_if_due()
+
     def _wait_or_send(self, append: Pending) -> None:
         left = self._queue.seconds_left(append)
         if left <= 0:
             self._queue.give_up(append)
-        elif self._is_sending:
+        elif self._is_sending or self._queue.held():
             self._changed.wait(left)
         else:
             try:

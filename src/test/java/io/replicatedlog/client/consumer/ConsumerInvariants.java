@@ -29,6 +29,8 @@ final class ConsumerInvariants {
     static final String OUTPUT_ONCE = "output is stored once";
     static final String PROGRESS = "the consumer catches up";
     static final String IDLE = "an idle consumer writes one position an hour";
+    static final String THRIFTY = "little work costs one position in a period, and no take-over";
+    static final String SAVED = "much work is stored within a second";
     static final String VISIBLE = "an operator sees each failed or lost entry";
     static final String OUTAGE = "time without a log does not count against a lease";
     static final String PROMPT = "a lease that is long over costs no wait";

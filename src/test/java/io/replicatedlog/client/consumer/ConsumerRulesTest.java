@@ -305,10 +305,24 @@ class ConsumerRulesTest {
         time.pass(61_000);
 
         assertThat(positions())
-                .hasSize(1 + 12)
+                .hasSize(1 + 8)
                 .allMatch(position -> position.owner().equals("a"));
         assertThat(owner.reports).last().asString().contains("WARNING", "60 s for its handler to acknowledge offset 1");
         assertThat(owner.rules.failure()).isPresent();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, 0, 10", "30, 0, 9", "2, 0, 35", "7, 500, 35"})
+    void shouldStoreProgressAfterItsPeriodOrASecondOfWork(int periodSeconds, long workMs, int stored) {
+        handlerMs = workMs;
+        start("a", DEFAULTS.positionPeriod(Duration.ofSeconds(periodSeconds)));
+
+        for (int i = 0; i < 70; i++) {
+            order("steady");
+            time.pass(1_000);
+        }
+
+        assertThat(positions()).hasSizeBetween(stored, stored + 2);
     }
 
     @Test
@@ -347,7 +361,7 @@ class ConsumerRulesTest {
         order("bad");
         order("bad" + "\n".repeat(1 << 19));
         order("good");
-        time.pass(5_000);
+        time.pass(10_000);
 
         assertThat(log.of("failed:billing").map(Entry::message))
                 .containsExactly(

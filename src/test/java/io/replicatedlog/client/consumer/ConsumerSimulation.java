@@ -124,6 +124,7 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         checkIdle();
         checkTrimOfQuietConsumer();
         checkTakeOversAfterTheLease();
+        checkSteadyWork();
     }
 
     /** A standby would do the retry too, but only after a lease. */
@@ -299,9 +300,49 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         check(PROMPT, "for a new instance".equals(lastDelivered), () -> "a new instance waits");
     }
 
+    /** One entry a second, and then a burst. The handler has no output, which would be stored at once. */
+    private void checkSteadyWork() {
+        int leaseMs = 4_000 + random.nextInt(16_000);
+        for (int slot = 0; slot < instances.length; slot++) {
+            instances[slot].stop();
+            start(slot, leaseMs);
+            instances[slot].handler = (instance, attempt) -> instance.finish(attempt, 1, true);
+        }
+        time.pass(RECOVERY_MS);
+        String owner = log.position().orElseThrow().owner();
+        int end = log.end();
+        int seconds = 30;
+        for (int i = 0; i < seconds; i++) {
+            log.append("order-1", "steady");
+            time.pass(1_000);
+        }
+        long most = 2 + seconds * 1_000 / Math.min(7_000, leaseMs / 2);
+        check(
+                ConsumerInvariants.THRIFTY,
+                log.end() - end - seconds <= most,
+                () -> log.entries.subList(end, log.end()).toString());
+        time.pass(2 * leaseMs);
+        log.append("order-1", "alone");
+        time.pass(2 * leaseMs);
+        check(
+                ConsumerInvariants.THRIFTY,
+                owner.equals(log.position().orElseThrow().owner()),
+                log.position()::toString);
+
+        for (int i = 0; i < 100; i++) {
+            log.append("order-1", "in a burst");
+        }
+        time.pass(1_200);
+        invariants.checkCaughtUp(ConsumerInvariants.SAVED);
+    }
+
     private void start(int slot) {
+        start(slot, LEASE_MS / 2 + random.nextInt(LEASE_MS));
+    }
+
+    private void start(int slot, int leaseMs) {
         ConsumerOptions options = new ConsumerOptions()
-                .lease(Duration.ofMillis(LEASE_MS / 2 + random.nextInt(LEASE_MS)))
+                .lease(Duration.ofMillis(leaseMs))
                 .attempts(attempts)
                 .parallel(parallel)
                 .pauseAfter(pauseAfter)

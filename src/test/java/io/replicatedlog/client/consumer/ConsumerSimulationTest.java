@@ -307,6 +307,24 @@ class ConsumerSimulationTest {
                         "stored.remarks().takeOvers() > 1",
                         "false"),
                 new Mutant(
+                        "store little work each second",
+                        ConsumerInvariants.THRIFTY,
+                        ConsumerRules.class,
+                        "unsentWorkMs >= MUCH_WORK_MS",
+                        "unsentWorkMs >= 0"),
+                new Mutant(
+                        "let the period outlast a lease of 4 s or more",
+                        ConsumerInvariants.THRIFTY,
+                        ConsumerOptions.class,
+                        "values.leaseMs / 2",
+                        "values.leaseMs < 4_000 ? values.leaseMs / 2 : Long.MAX_VALUE"),
+                new Mutant(
+                        "let much work wait for the period",
+                        ConsumerInvariants.SAVED,
+                        ConsumerRules.class,
+                        "unsentWorkMs += Math.max(ENTRY_WORK_MS,",
+                        "unsentWorkMs += Math.min(0,"),
+                new Mutant(
                         "renew without work",
                         IDLE,
                         ConsumerRules.class,

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -103,16 +104,33 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
 
     private String appendEach(Stream<String> values) {
         return values
-                .map(value -> log.stream(stream)
-                        .append(
-                                value.replace("!", ""),
-                                value.endsWith("!") ? new AppendOptions().expectedEmpty() : new AppendOptions())
-                        .handle((appended, failure) ->
-                                failure == null ? OK : ((RefusedException) NoAnswer.unwrap(failure)).type()))
+                .map(value -> begin(value)
+                        .handle((result, failure) ->
+                                failure == null ? result : ((RefusedException) NoAnswer.unwrap(failure)).type()))
                 .toList()
                 .stream()
                 .map(JavaDriver::join)
                 .collect(joining(" "));
+    }
+
+    private CompletionStage<String> begin(String value) {
+        List<Integer> counts = new ArrayList<>();
+        return switch (value) {
+            case "(erase)" -> log.erase(stream, "a test").thenApply(any -> OK);
+            case "(count)" ->
+                log.stream(stream)
+                        .decide(entries -> {
+                            counts.add(entries.size());
+                            return List.of();
+                        })
+                        .thenApply(any -> counts.get(0).toString());
+            default ->
+                log.stream(stream)
+                        .append(
+                                value.replace("!", ""),
+                                value.endsWith("!") ? new AppendOptions().expectedEmpty() : new AppendOptions())
+                        .thenApply(any -> OK);
+        };
     }
 
     private String decide() {
@@ -185,7 +203,9 @@ record JavaDriver(LogClient log, String stream, List<String> words, Map<String, 
         List<String> seen = new ArrayList<>();
         CompletableFuture<LogConsumer> consumer = new CompletableFuture<>();
         int attempts = Integer.parseInt(options.getOrDefault("attempts", Integer.toString(Integer.MAX_VALUE)));
-        ConsumerOptions limits = new ConsumerOptions()
+        ConsumerOptions limits = Optional.ofNullable(options.get("position_period"))
+                .map(seconds -> new ConsumerOptions().positionPeriod(Duration.ofSeconds(Long.parseLong(seconds))))
+                .orElseGet(ConsumerOptions::new)
                 .attempts(attempts)
                 .pauseAfter(Integer.parseInt(options.getOrDefault("pause_after", Integer.toString(Integer.MAX_VALUE))));
         consumer.complete(log.consume("c", stream, options.containsKey("start") ? limits.fromEnd() : limits, entry -> {

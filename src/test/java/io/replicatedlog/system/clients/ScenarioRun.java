@@ -11,6 +11,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.Pause;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,6 +63,15 @@ final class ScenarioRun {
         List<String> rest = words.subList(Math.min(2, words.size()), words.size());
         switch (words.get(0)) {
             case "given" -> join(log.appendAll(new AtomicAppend().addAll(words.get(1), rest)));
+            case "steadily" ->
+                rest.forEach(message -> {
+                    join(log.stream(words.get(1)).append(message));
+                    Pause.ofMs(500);
+                });
+            case "positions" ->
+                assertThat(join(log.stream("consumer:" + words.get(1)).readAll())
+                                .entries())
+                        .hasSizeBetween(Integer.parseInt(rest.get(0)), Integer.parseInt(rest.get(1)));
             case "proxy" ->
                 proxy.plan(words.get(1), words.get(2), words.size() > 3 ? Integer.parseInt(words.get(3)) : 1);
             case "paused" -> assertThat(proxy.pausedMs()).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));

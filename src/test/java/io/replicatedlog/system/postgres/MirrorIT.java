@@ -9,6 +9,7 @@ import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.DatabaseCommands;
+import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Program;
 import jakarta.json.Json;
@@ -145,6 +146,23 @@ class MirrorIT extends BesideDatabase {
             postgres.start();
         }
         soon().until(() -> db.sql(ROWS).size() == 8 && mirror.printed().endsWith("Working again\n"));
+    }
+
+    @Test
+    void shouldReportRarelyAndAtItsEnd() {
+        Program mirror = commands.start(commands.mirror(db.url(), "--create"));
+        soon().until(() -> !log.messages("consumer:orders").isEmpty());
+        for (int i = 0; i < 8; i++) {
+            append("order-1", "steady");
+            Pause.ofMs(500);
+        }
+        soon().until(() -> db.sql(ROWS).size() == 8);
+        assertThat(log.messages("consumer:orders")).hasSize(1);
+
+        mirror.terminate();
+        mirror.awaitStatus();
+
+        assertThat(log.get("/api/v1/consumers/orders").body()).contains("\"count\":0");
     }
 
     @Test

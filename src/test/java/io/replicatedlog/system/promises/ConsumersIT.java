@@ -100,6 +100,21 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
+    void shouldStorePositionsAsOftenAsTheCommandAsks() {
+        try (Program command = Program.jar("consume", "often", "ticks", "--position-period", "1", "--", "cat")
+                .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
+                .start()) {
+            await().atMost(SOON).until(() -> !messages("consumer:often").isEmpty());
+            for (int i = 0; i < 12; i++) {
+                append("ticks", "tick");
+                Pause.ofMs(500);
+            }
+
+            assertThat(messages("consumer:often")).as(command.printed()).hasSizeGreaterThan(3);
+        }
+    }
+
+    @Test
     void shouldLetAHandlerCloseItsClient() {
         append("stops", "a", "stop", "b");
         LogClient own = LogClient.of(cluster.secondary(1).url());

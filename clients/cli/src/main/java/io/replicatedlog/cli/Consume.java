@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
 final class Consume implements Callable<Integer> {
 
     private static final int MAX_SECONDS = 3_000;
+    private static final int MAX_PERIOD_SECONDS = 30;
 
     /** The time for storing the last position, after the handler's limit. */
     private static final Duration RELEASE = Duration.ofSeconds(10);
@@ -143,6 +144,12 @@ final class Consume implements Callable<Integer> {
     int leaseSeconds = 15;
 
     @Option(
+            names = "--position-period",
+            paramLabel = "SECONDS",
+            description = "With little work, store the position this often. Default: 7; with --until-end, 1.")
+    Integer periodSeconds;
+
+    @Option(
             names = "--until-end",
             description =
                     "End once the entries that the log has at the start are handled or set aside. Fails after an outage of --timeout.")
@@ -205,7 +212,7 @@ final class Consume implements Callable<Integer> {
         if (window != null && (window < parallel || window > MAX_WINDOW)) {
             throw connection.misuse("--window must be from the number of --parallel to " + MAX_WINDOW);
         }
-        ConsumerOptions start = "end".equals(from) ? new ConsumerOptions().fromEnd() : new ConsumerOptions();
+        ConsumerOptions start = "end".equals(from) ? withPeriod().fromEnd() : withPeriod();
         ConsumerOptions chosen = hasErasures ? start.withErasures() : start;
         return (window == null ? chosen : chosen.maxUnacknowledged(window))
                 .pauseAfter(pauseAfter)
@@ -213,6 +220,17 @@ final class Consume implements Callable<Integer> {
                 .attempts(attempts)
                 .lease(Duration.ofSeconds(leaseSeconds))
                 .closeTimeout(Duration.ofSeconds(handlerSeconds + 1L));
+    }
+
+    /** With --until-end, the command waits for a stored position. */
+    private ConsumerOptions withPeriod() {
+        if (periodSeconds == null) {
+            return isUntilEnd ? new ConsumerOptions().positionPeriod(Duration.ofSeconds(1)) : new ConsumerOptions();
+        }
+        if (periodSeconds < 1 || periodSeconds > MAX_PERIOD_SECONDS) {
+            throw connection.misuse("--position-period must be from 1 to " + MAX_PERIOD_SECONDS);
+        }
+        return new ConsumerOptions().positionPeriod(Duration.ofSeconds(periodSeconds));
     }
 
     private Receiver receiver() {

@@ -80,8 +80,9 @@ abstract class DatabaseCommand implements Callable<Integer> {
                         .timeout(timeout.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : timeout)
                         .maxMessageBytes(Run.MAX_MESSAGE_BYTES)
                         .build()) {
-            new Run(database, isOnce, shell::note)
-                    .of(work.apply(log, database), Optional.of(schema).filter(any -> creates));
+            Work begun = work.apply(log, database);
+            shell.ending().onSignal(Work.STOPPING, begun::stopping);
+            new Run(database, isOnce, shell::note).of(begun, Optional.of(schema).filter(any -> creates));
         } catch (OperatorNeededException e) {
             throw new CommandFailure(e.getMessage(), e);
         }

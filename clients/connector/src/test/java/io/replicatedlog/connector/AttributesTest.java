@@ -36,6 +36,7 @@ class AttributesTest {
             orders | consumer=a,attempts=0            | orders.attempts cannot be "0". Invalid attempts
             orders | consumer=a,attempts=many         | orders.attempts cannot be "many". Expected a whole number
             orders | consumer=a,lease-ms=999          | orders.lease-ms cannot be "999". Invalid lease
+            orders | consumer=a,position-period-ms=9  | orders.position-period-ms cannot be "9". Invalid positionPeriod
             orders | consumer=a,lease-ms=5s           | orders.lease-ms cannot be "5s". Expected a whole number
             orders | consumer=a,parallel=0            | orders.parallel cannot be "0". Invalid parallel
             orders | consumer=a,max-unacknowledged=0  | orders.max-unacknowledged cannot be "0". Invalid maxUn

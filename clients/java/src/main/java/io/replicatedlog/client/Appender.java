@@ -46,6 +46,7 @@ final class Appender {
     private final BatchQueue unsent;
     private final AppendPermits permits;
     private final FullHeap heap = new FullHeap();
+    private final CallOrder order = new CallOrder();
 
     /** The number of appends for which the next request still waits. */
     private int expected;
@@ -149,6 +150,7 @@ final class Appender {
             } else {
                 unsent.batchFor(options, json.length, deadlineMs).add(json, stream, stage);
             }
+            order.begin();
             expected = Math.max(0, expected - 1);
             next = prepareNext();
         }
@@ -190,6 +192,26 @@ final class Appender {
         return permits.ready();
     }
 
+    /** Completes once the appends and erasures so far have their outcomes, on a thread of the client. */
+    synchronized CompletableFuture<Void> turn() {
+        return order.turn();
+    }
+
+    /** Sends an erasure after the earlier appends, which it must erase, and keeps the later ones back, which it must not. */
+    <T> CompletableFuture<T> inOrder(Supplier<CompletableFuture<T>> erasure) {
+        CompletableFuture<Void> turn;
+        synchronized (this) {
+            turn = order.turn();
+            order.begin();
+            unsent.hold();
+        }
+        return turn.thenCompose(any -> erasure.get())
+                .whenComplete((any, failure) -> proceed(() -> {
+                    order.end(1);
+                    unsent.release();
+                }));
+    }
+
     /** Returns why the pending request is late; empty if the request is not late. */
     Optional<String> failure() {
         return currentCall().flatMap(Call::failure);
@@ -215,21 +237,28 @@ final class Appender {
     private void proceed(Runnable change) {
         Optional<Pending> next;
         Runnable afterwards;
+        Runnable turns;
         synchronized (this) {
             change.run();
             if (abortedBecause != null && pending == null) {
-                failUnsent(new UnavailableException(Reason.CLOSED, "Not sent: " + abortedBecause, null));
+                failUnsent(notSent());
             }
             expected = closed == null ? expected : 0;
             next = prepareNext();
             permits.admitWaiting();
             afterwards = afterCompletions();
+            turns = abortedBecause == null ? order.takeDue() : order.takeAll(notSent());
         }
         try {
             next.ifPresent(this::send);
         } finally {
+            turns.run();
             completions.publish(afterwards);
         }
+    }
+
+    private UnavailableException notSent() {
+        return new UnavailableException(Reason.CLOSED, "Not sent: " + abortedBecause, null);
     }
 
     /** Returns what is left to do once the stages that are decided now are complete. */
@@ -242,7 +271,7 @@ final class Appender {
                 }
             };
         }
-        boolean isLast = closed != null && pending == null;
+        boolean isLast = closed != null && pending == null && !unsent.isHolding();
         return isLast ? () -> completions.callbacks().enqueue(() -> terminated.complete(null)) : () -> {};
     }
 
@@ -428,6 +457,7 @@ final class Appender {
 
     private void decide(MessageBatch batch, AppendOutcome outcome) {
         permits.release(batch.messageCount(), batch.messageBytes());
+        order.end(batch.messageCount());
         batch.decide(outcome, completions);
     }
 }

@@ -33,6 +33,9 @@ final class BatchQueue {
     /** Only the last batch grows. */
     private final Deque<MessageBatch> batches = new ArrayDeque<>();
 
+    /** For each erasure without an outcome, the batches between it and the next erasure. */
+    private final Deque<Deque<MessageBatch>> held = new ArrayDeque<>();
+
     private long unsharedUntilMs = Long.MIN_VALUE;
     private long sharedUntilMs = Long.MIN_VALUE;
 
@@ -44,13 +47,31 @@ final class BatchQueue {
         this.pace = pace;
     }
 
+    /** Returns the number of batches that may be sent. */
     int size() {
         return batches.size();
     }
 
+    /** Keeps the batches from now on back, until {@link #release} has been called as often as this method. */
+    void hold() {
+        held.add(new ArrayDeque<>());
+    }
+
+    void release() {
+        batches.addAll(held.remove());
+    }
+
+    boolean isHolding() {
+        return !held.isEmpty();
+    }
+
+    private Deque<MessageBatch> newest() {
+        return held.isEmpty() ? batches : held.getLast();
+    }
+
     /** Returns the last batch if a message of this size can join it; otherwise a new last batch. */
     MessageBatch batchFor(AppendOptions options, int messageBytes, long deadlineMs) {
-        MessageBatch last = batches.peekLast();
+        MessageBatch last = newest().peekLast();
         return last != null && last.accepts(options, messageBytes, limits.requestMessages(), pace.maxRequestBytes())
                 ? last
                 : newBatch(options, deadlineMs);
@@ -58,7 +79,7 @@ final class BatchQueue {
 
     MessageBatch newBatch(AppendOptions options, long deadlineMs) {
         MessageBatch batch = new MessageBatch(options, deadlineMs);
-        batches.add(batch);
+        newest().add(batch);
         return batch;
     }
 
@@ -160,8 +181,10 @@ final class BatchQueue {
     }
 
     List<MessageBatch> removeAll() {
-        List<MessageBatch> all = List.copyOf(batches);
+        List<MessageBatch> all = new ArrayList<>(batches);
+        held.forEach(all::addAll);
         batches.clear();
+        held.forEach(Deque::clear);
         return all;
     }
 }

@@ -17,30 +17,35 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ConsumerRoutes {
 
+    private final LogWriter writer;
     private final LogReader reader;
 
-    ConsumerRoutes(LogReader reader) {
+    ConsumerRoutes(LogWriter writer, LogReader reader) {
+        this.writer = writer;
         this.reader = reader;
     }
 
     /** @param rest of the path, with its query, such as {@code /billing?limit=10} */
     public CompletionStage<JsonObject> get(String rest) {
-        return send(NodeRequest.read(NodeRequest.CONSUMERS + rest));
+        return send(false, NodeRequest.read(NodeRequest.CONSUMERS + rest));
     }
 
     /** @param rest of the path, such as {@code /billing/retry} */
     public CompletionStage<JsonObject> post(String rest, JsonObject body) {
         return send(
+                !rest.endsWith("/errors"),
                 NodeRequest.change(NodeRequest.CONSUMERS + rest, body.toString().getBytes(UTF_8)));
     }
 
     /** @param rest of the path, such as {@code /billing} */
     public CompletionStage<JsonObject> delete(String rest) {
-        return send(NodeRequest.deletion(NodeRequest.CONSUMERS + rest));
+        return send(true, NodeRequest.deletion(NodeRequest.CONSUMERS + rest));
     }
 
-    private CompletionStage<JsonObject> send(NodeRequest request) {
-        return reader.stage(reader.fetch(request, reply -> ClientJson.object(reply.body()))
+    /** @param changesLog true to wait for the client's earlier appends */
+    private CompletionStage<JsonObject> send(boolean changesLog, NodeRequest request) {
+        CompletableFuture<Void> turn = changesLog ? writer.turn() : CompletableFuture.completedFuture(null);
+        return reader.stage(turn.thenCompose(any -> reader.fetch(request, reply -> ClientJson.object(reply.body())))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         NoAnswer.unwrap(failure) instanceof RefusedException refused
                                         && "not-found".equals(refused.type())

@@ -68,6 +68,7 @@ final class Decision {
 
     /** Decides on the calling thread. */
     Optional<Appended> run(Deadline deadline) {
+        deadline.read(writer::turn);
         while (true) {
             for (Optional<String> unread = unread(); unread.isPresent(); unread = unread()) {
                 String stream = unread.get();
@@ -89,7 +90,7 @@ final class Decision {
     CompletionStage<Optional<Appended>> start() {
         CompletionStage<Optional<Appended>> stage = reader.stage(result);
         given = stage.toCompletableFuture();
-        proceed();
+        writer.turn().thenRun(this::proceed).exceptionally(this::fail);
         return stage;
     }
 

@@ -322,8 +322,8 @@ public class LogClient implements AutoCloseable {
 
     private CompletionStage<Erased> erase(JsonObjectBuilder selection, String reason, Position last) {
         byte[] body = selection.add("reason", reason).build().toString().getBytes(UTF_8);
-        return reader.stage(
-                reader.fetch(NodeRequest.change("/api/v1/erase", body).after(last.asCondition()), ReplyJson::erased));
+        return reader.stage(writer.inOrder(() ->
+                reader.fetch(NodeRequest.change("/api/v1/erase", body).after(last.asCondition()), ReplyJson::erased)));
     }
 
     /** Returns the feed of all committed entries, with or without a stream. Sends no request. */
@@ -382,7 +382,7 @@ public class LogClient implements AutoCloseable {
 
     /** Returns the routes that list and change consumers. Most applications use {@link io.replicatedlog.client.consumer.Consumers}. */
     public ConsumerRoutes consumerRoutes() {
-        return new ConsumerRoutes(reader);
+        return new ConsumerRoutes(writer, reader);
     }
 
     /**

@@ -7,9 +7,11 @@ import io.replicatedlog.client.internal.json.MessageJson;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
 
@@ -53,6 +55,16 @@ final class LogWriter {
                 logIds.isEmpty()
                         ? options
                         : options.inLog(logIds.get(0), append.lastEntry().furthest(options.lastEntry())));
+    }
+
+    /** @see Appender#turn */
+    CompletableFuture<Void> turn() {
+        return appender.turn();
+    }
+
+    /** @see Appender#inOrder */
+    <T> CompletableFuture<T> inOrder(Supplier<CompletableFuture<T>> erasure) {
+        return appender.inOrder(erasure);
     }
 
     CompletionStage<Void> ready() {

@@ -29,6 +29,36 @@ class AppenderEndTest extends AppenderFixture {
     }
 
     @Test
+    void shouldFinishTheAppendsBehindAFailedErasureAtTheClose() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        append("before");
+        appender.inOrder(() -> answer);
+        CompletableFuture<Appended> behind = append("behind");
+        CompletableFuture<Void> closed = appender.close();
+        nodes.next().stored(0);
+        assertThat(nodes.isQuiet()).isTrue();
+        assertThat(closed).isNotDone();
+
+        answer.completeExceptionally(new IOException("reset"));
+        nodes.next().stored(1);
+
+        assertThat(behind).isCompleted();
+        assertThat(closed).isCompleted();
+    }
+
+    @Test
+    void shouldSendNoWaitingErasureAfterAnAbort() {
+        append("before");
+        CompletableFuture<String> erasure = appender.inOrder(() -> CompletableFuture.completedFuture("sent"));
+        CompletableFuture<Appended> behind = append("behind");
+
+        appender.abort("the time is over");
+
+        assertThat(failure(erasure)).hasCauseInstanceOf(UnavailableException.class);
+        assertThat(reason(behind)).isEqualTo(Reason.CLOSED);
+    }
+
+    @Test
     void shouldFailWaitingAppendsAfterAnUnknownOutcome() {
         CompletableFuture<Appended> a = append("a");
         CompletableFuture<Appended> b = append("b");

@@ -2,6 +2,7 @@ package io.replicatedlog.postgres;
 
 import io.replicatedlog.client.LogException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -10,6 +11,8 @@ import java.util.function.Consumer;
 
 /** Work between a database and the log, in steps. A step may fail or be killed at any moment; a {@link Run} then repeats it. */
 public interface Work {
+
+    Duration STOPPING = Duration.ofSeconds(2);
 
     /** Runs first, and only then: later, tables may be missing for the time of a restore. */
     void requireTables() throws SQLException;
@@ -35,6 +38,9 @@ public interface Work {
      * @throws OperatorNeededException if work is left that further steps cannot do
      */
     default void finish() throws SQLException {}
+
+    /** Announces an orderly end. Another thread calls this method beside a step, and waits for at most {@link #STOPPING}. */
+    default void stopping() {}
 
     /** The pause after a step that had nothing to do. */
     long idleMs();

@@ -27,6 +27,9 @@ final class Attempt implements Delivery {
     /** The last time at which the log had the entry unerased. */
     long seenMs = Alarm.LONG_AGO;
 
+    /** The time at which the handler has received the entry. */
+    long begunMs;
+
     /** Set if the attempt began during an outage. */
     boolean isProbe;
 

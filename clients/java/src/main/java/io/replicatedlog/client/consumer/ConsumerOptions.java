@@ -26,6 +26,7 @@ public final class ConsumerOptions {
     /** Never changed once options have them. */
     private static final class Values {
         long leaseMs = 15_000;
+        long positionPeriodMs = 7_000;
         int attempts = Integer.MAX_VALUE;
 
         /** 0 for the default. */
@@ -53,6 +54,7 @@ public final class ConsumerOptions {
     private ConsumerOptions with(Consumer<Values> change) {
         Values copy = new Values();
         copy.leaseMs = values.leaseMs;
+        copy.positionPeriodMs = values.positionPeriodMs;
         copy.attempts = values.attempts;
         copy.maxUnacknowledged = values.maxUnacknowledged;
         copy.parallel = values.parallel;
@@ -78,6 +80,19 @@ public final class ConsumerOptions {
             throw new IllegalArgumentException("Invalid lease " + time + ": expected 1 s to 1 h");
         }
         return with(copy -> copy.leaseMs = time.toMillis());
+    }
+
+    /**
+     * Sets how often a consumer with little work stores its position. After a crash, the next owner repeats the entries of that time. A
+     * position comes sooner after 100 entries, after a second of the handler's time, and after half of the lease. Default: 7 s.
+     *
+     * @throws IllegalArgumentException if the time is not between 1 s and 30 s
+     */
+    public ConsumerOptions positionPeriod(Duration time) {
+        if (time.compareTo(Duration.ofSeconds(1)) < 0 || time.compareTo(Duration.ofSeconds(30)) > 0) {
+            throw new IllegalArgumentException("Invalid positionPeriod " + time + ": expected 1 s to 30 s");
+        }
+        return with(copy -> copy.positionPeriodMs = time.toMillis());
     }
 
     /**
@@ -202,6 +217,11 @@ public final class ConsumerOptions {
 
     long leaseMs() {
         return values.leaseMs;
+    }
+
+    /** A standby takes handled entries for unread ones until the position is stored. So that must happen well within the lease. */
+    long positionPeriodMs() {
+        return Math.min(values.positionPeriodMs, values.leaseMs / 2);
     }
 
     int attempts() {

@@ -31,7 +31,13 @@ import java.util.stream.Stream;
 final class ConsumerRules {
 
     /** The least time between two positions that only record progress. */
-    private static final long POSITION_PERIOD_MS = 1_000;
+    private static final long MIN_PERIOD_MS = 1_000;
+
+    /** A position that saves this much of the handler's time does not wait for its period. */
+    private static final long MUCH_WORK_MS = 1_000;
+
+    /** An entry counts as at least this much work. */
+    private static final long ENTRY_WORK_MS = 10;
 
     /** An idle consumer stores its position this often, and so stays ahead of retention. */
     static final long REFRESH_MS = 3_600_000;
@@ -40,7 +46,7 @@ final class ConsumerRules {
     private static final long OUTPUT_PAUSE_MS = 50;
 
     /** An instance that stands by reads no entries while the owner stores a position every second. */
-    private static final long PROBE_DELAY_MS = POSITION_PERIOD_MS + 200;
+    private static final long PROBE_DELAY_MS = MIN_PERIOD_MS + 200;
 
     /** The time for storing the last position. */
     private static final long RELEASE_MS = 5_000;
@@ -90,6 +96,9 @@ final class ConsumerRules {
     private long serial;
 
     private long sentMs = LONG_AGO;
+
+    /** The work of the handler since that append. */
+    private long unsentWorkMs;
 
     private Backlog backlog;
 
@@ -217,12 +226,18 @@ final class ConsumerRules {
         }
         return !calls.areOverruled() // silence lets a standby continue
                 && (backlog.hasOutput() && alarm.isDue(storedSeenMs + OUTPUT_PAUSE_MS)
-                        || (backlog.handledEnd() > storedPlace() || hasOtherRemarks())
-                                && alarm.isDue(sentMs + POSITION_PERIOD_MS)
-                        || backlog.hasUnacknowledged() && alarm.isDue(leaseStartMs + options.leaseMs() / 3)
+                        || backlog.handledEnd() > storedPlace() && isProgressDue()
+                        || hasOtherRemarks() && alarm.isDue(sentMs + MIN_PERIOD_MS)
+                        || backlog.hasUnacknowledged() && alarm.isDue(leaseStartMs + options.leaseMs() / 2)
                         || lostBelow > 0
                         || !namesSuspect()
                         || isRefreshDue());
+    }
+
+    private boolean isProgressDue() {
+        boolean isUrgent = unsentWorkMs >= MUCH_WORK_MS || stored.plan().isAsked();
+        return isUrgent && alarm.isDue(sentMs + MIN_PERIOD_MS)
+                || alarm.isDue(leaseStartMs + options.positionPeriodMs());
     }
 
     private boolean hasOtherRemarks() {
@@ -287,6 +302,8 @@ final class ConsumerRules {
         Request sent = new Request(alarm.nowMs());
         request = sent;
         sentMs = alarm.nowMs();
+        // A person waits for the first progress after a start, or after an operator's change.
+        unsentWorkMs = isOwner() && stored.serial() > 0 ? 0 : MUCH_WORK_MS;
         world.append(
                 batch.output(),
                 position,
@@ -808,6 +825,7 @@ final class ConsumerRules {
         if (next == null || !Freshness.isFresh(next, alarm.nowMs())) {
             return null;
         }
+        next.begunMs = alarm.nowMs();
         backlog.begin(next);
         calls.begin(next);
         return next;
@@ -829,6 +847,7 @@ final class ConsumerRules {
     void acknowledge(Attempt attempt) {
         backlog.acknowledge(attempt);
         if (attempt.state == State.ACKNOWLEDGED) {
+            unsentWorkMs += Math.max(ENTRY_WORK_MS, world.nowMs() - attempt.begunMs);
             warnings.ofLoop(attempt);
         }
     }

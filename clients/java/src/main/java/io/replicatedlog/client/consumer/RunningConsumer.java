@@ -6,6 +6,7 @@ import static java.util.stream.Collectors.mapping;
 import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
+import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -491,9 +493,15 @@ final class RunningConsumer implements LogConsumer {
                 Consumer<Failure> failure) {
             String stream = assignment.positionStream();
             send(
-                    () -> log.appendAll(atomic(output).add(stream, position).expect(stream, expected)),
+                    () -> log.appendAll(atomic(output).add(stream, position).expect(stream, expected), withShortKey()),
                     first -> answer.accept(first.offset() + output.size()),
                     failure);
+        }
+
+        /** The log stores the key with each position, where a UUID would be a sixth of the bytes. */
+        private static AppendOptions withShortKey() {
+            return new AppendOptions()
+                    .key(Long.toUnsignedString(UUID.randomUUID().getLeastSignificantBits(), Character.MAX_RADIX));
         }
 
         private static AtomicAppend atomic(List<Output> output) {

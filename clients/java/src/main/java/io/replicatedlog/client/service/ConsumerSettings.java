@@ -9,13 +9,22 @@ import java.util.function.BiFunction;
 /** Reads the settings of a listener or a channel. */
 public final class ConsumerSettings {
     private static final Map<String, BiFunction<ConsumerOptions, String, ConsumerOptions>> OPTIONS = Map.of(
-            "attempts", (options, limit) -> options.attempts(Integer.parseInt(limit)),
-            "lease-ms", (options, ms) -> options.lease(Duration.ofMillis(Long.parseLong(ms))),
-            "max-unacknowledged", (options, entries) -> options.maxUnacknowledged(Integer.parseInt(entries)),
-            "parallel", (options, streams) -> options.parallel(Integer.parseInt(streams)),
-            "pause-after", (options, entries) -> options.pauseAfter(Integer.parseInt(entries)),
-            "from", ConsumerSettings::from,
-            "outage-on", ConsumerSettings::outageOn);
+            "attempts",
+            (options, limit) -> options.attempts(Integer.parseInt(limit)),
+            "lease-ms",
+            (options, ms) -> options.lease(Duration.ofMillis(Long.parseLong(ms))),
+            "position-period-ms",
+            (options, ms) -> options.positionPeriod(Duration.ofMillis(Long.parseLong(ms))),
+            "max-unacknowledged",
+            (options, entries) -> options.maxUnacknowledged(Integer.parseInt(entries)),
+            "parallel",
+            (options, streams) -> options.parallel(Integer.parseInt(streams)),
+            "pause-after",
+            (options, entries) -> options.pauseAfter(Integer.parseInt(entries)),
+            "from",
+            ConsumerSettings::from,
+            "outage-on",
+            ConsumerSettings::outageOn);
 
     private ConsumerSettings() {}
 

@@ -101,7 +101,7 @@ public final class Mirror implements Work {
         known = Optional.of(state);
         Copying.Progress progress = copy(state);
         known = Optional.of(progress.state());
-        report.working(progress.state(), progress.hasChanged(), !progress.hasMore() && !settings.waits());
+        report.working(progress);
         return progress.hasMore();
     }
 
@@ -144,6 +144,16 @@ public final class Mirror implements Work {
                         + position.logId()
                         + ", and may have rows that this log lacks. Check the URL. Let each outbox send its rows again, and then add --rebuild",
                 cause);
+    }
+
+    @Override
+    public void finish() {
+        report.ending();
+    }
+
+    @Override
+    public void stopping() {
+        report.ending();
     }
 
     /** A step waits at the node. */

@@ -16,12 +16,13 @@ import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonValue;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
  * Shows a mirror among the consumers, with a position in the format of {@code docs/positions.md}. The mirror never continues from that
- * position, so a failed report stops nothing. Not thread-safe.
+ * position, so a failed report stops nothing. Thread-safe: guarded by its own monitor.
  */
 final class Report {
 
@@ -35,9 +36,12 @@ final class Report {
     private static final long CONFLICT_MS = TimeUnit.DAYS.toMillis(1);
 
     private static final int MAX_CAUSE_CHARACTERS = 300;
-    private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A position that only passes other streams is reported this rarely. It keeps the consumer ahead of trims. */
+    /** Half of the age from which the primary calls an unread entry a problem. */
+    private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** A position that has passed so many entries of any streams is reported soon. That keeps the consumer ahead of trims. */
     private static final long QUIET_ENTRIES = 10_000;
 
     private static final JsonBuilderFactory JSON = Json.createBuilderFactory(Map.of());
@@ -50,8 +54,17 @@ final class Report {
     /** Tells this table from an equally named one. */
     private String place = "";
 
+    /** Set at the start and after a failure, until a report shows that the mirror has caught up. */
+    private boolean isAwaited = true;
+
+    /** Set while the last report is outdated. */
     private boolean isDue = true;
-    private long sentNanos = System.nanoTime() - PERIOD_NANOS;
+
+    /** The state after the last step; empty if that step has failed. */
+    private Optional<State> newest = Optional.empty();
+
+    private boolean isEnding;
+    private long sentNanos = System.nanoTime() - PAUSE_NANOS;
     private long sentOffset;
     private long failingOffset = -1;
     private long attempts;
@@ -66,23 +79,44 @@ final class Report {
         this.notes = notes;
     }
 
-    void setPlace(String present) {
+    synchronized void setPlace(String present) {
         place = present;
     }
 
-    /** @param isLast true to report without delay */
-    void working(State state, boolean hasChanged, boolean isLast) {
-        isDue |= hasChanged || state.next().offset() - sentOffset >= QUIET_ENTRIES;
-        if (isDue && (isLast || hasPaused())) {
-            isDue = !send(state, position(state));
+    synchronized void working(Copying.Progress progress) {
+        newest = Optional.of(progress.state());
+        boolean isFar = progress.state().next().offset() - sentOffset >= QUIET_ENTRIES;
+        isDue |= isFar || progress.hasChanged();
+        if (isEnding || System.nanoTime() - sentNanos >= (isAwaited || isFar ? PAUSE_NANOS : PROGRESS_NANOS)) {
+            sendProgress();
+        }
+        isAwaited &= isDue || progress.hasMore();
+    }
+
+    /** Reports without delay from now on. Otherwise a stopped mirror would show copied entries as unread. */
+    synchronized void ending() {
+        isEnding = true;
+        sendProgress();
+    }
+
+    private void sendProgress() {
+        if (isDue && newest.isPresent()) {
+            isDue = !send(newest.get(), position(newest.get()));
+            isAwaited |= isDue;
         }
     }
 
+    private void noteFailure() {
+        isDue = true;
+        isAwaited = true;
+        newest = Optional.empty();
+    }
+
     /** The error may quote the message, so it goes into the primary's memory, and not into the position. */
-    void failing(State state, long offset, String error) {
+    synchronized void failing(State state, long offset, String error) {
         attempts = offset == failingOffset ? attempts + 1 : 1;
         failingOffset = offset;
-        isDue = true;
+        noteFailure();
         if (hasPaused()) {
             log.consumerRoutes()
                     .post(
@@ -102,8 +136,8 @@ final class Report {
         }
     }
 
-    void waiting(State state, String cause) {
-        isDue = true;
+    synchronized void waiting(State state, String cause) {
+        noteFailure();
         if (hasPaused()) {
             send(
                     state,
@@ -112,7 +146,7 @@ final class Report {
     }
 
     private boolean hasPaused() {
-        return System.nanoTime() - sentNanos >= PERIOD_NANOS;
+        return System.nanoTime() - sentNanos >= PAUSE_NANOS;
     }
 
     /** It names no owner. So a consumer of this name tries to take over at once, and the primary refuses that consumer. */

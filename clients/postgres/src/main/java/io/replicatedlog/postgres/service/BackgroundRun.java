@@ -35,6 +35,8 @@ final class BackgroundRun implements TableJob {
     /** {@code null} while the job is stopped. */
     private volatile Thread thread;
 
+    private volatile Optional<Work> work = Optional.empty();
+
     interface Plan {
         Work work(LogClient log, Database database, Consumer<String> notes);
     }
@@ -87,11 +89,15 @@ final class BackgroundRun implements TableJob {
         Consumer<String> notes = note -> LOG.warning(() -> name + ": " + note);
         try (LogClient log = clients.build();
                 Database database = new Database(pool)) {
-            new Run(database, false, notes, cause -> problem = cause).of(plan.work(log, database, notes), toCreate);
+            Work begun = plan.work(log, database, notes);
+            work = Optional.of(begun);
+            new Run(database, false, notes, cause -> problem = cause).of(begun, toCreate);
         } catch (OperatorNeededException e) {
             show("Needs an operator: " + e.getMessage(), null);
         } catch (RuntimeException | Error e) { // the end of the thread would be silent
             show("Has failed: " + e, e);
+        } finally {
+            work = Optional.empty();
         }
     }
 
@@ -107,11 +113,16 @@ final class BackgroundRun implements TableJob {
         Thread running = thread;
         thread = null;
         try {
+            Thread last = new Thread(() -> work.ifPresent(Work::stopping), "replicated-log-" + name + "-stop");
+            last.setDaemon(true);
+            last.start();
+            last.join(Work.STOPPING.toMillis());
             for (long ms = 0; running != null && running.isAlive() && ms < STOP_MS; ms += INTERRUPT_MS) {
                 running.interrupt(); // a pool may swallow one
                 running.join(INTERRUPT_MS);
             }
         } catch (InterruptedException e) {
+            Optional.ofNullable(running).ifPresent(Thread::interrupt);
             Thread.currentThread().interrupt();
         }
     }
