@@ -1,6 +1,7 @@
 package io.replicatedlog.access;
 
 import io.replicatedlog.access.AccessRefusedException.Reason;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.time.Clock;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -41,7 +42,9 @@ public record Permit(Caller caller, Revocations revocations, Consumer<AccessRefu
 
     /** @param prefix of valid characters */
     public void requireReadOfPrefix(String prefix) {
-        rights().unreadable(prefix).ifPresent(start -> require(false, role(Rights.READER, start + '*')));
+        rights().unreadable(prefix)
+                .ifPresent(start -> require(
+                        false, role(Rights.READER, StreamPattern.ofPrefix(start).toString())));
     }
 
     /** @param stream empty for a message without one */

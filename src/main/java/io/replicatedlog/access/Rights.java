@@ -1,6 +1,7 @@
 package io.replicatedlog.access;
 
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -49,17 +50,18 @@ public final class Rights {
             return true;
         }
         String[] parts = role.split(":", 2);
-        if (parts.length < 2 || !StreamName.isPattern(parts[1])) {
+        StreamPattern streams = StreamPattern.of(parts.length < 2 ? "" : parts[1]);
+        if (!streams.isValid()) {
             return false;
         }
         switch (parts[0]) {
-            case READER -> readable.add(parts[1]);
-            case WRITER -> writable.add(parts[1]);
-            case ERASER -> erasable.add(parts[1]);
+            case READER -> readable.add(streams);
+            case WRITER -> writable.add(streams);
+            case ERASER -> erasable.add(streams);
             case CONSUMER ->
                 StreamName.OF_CONSUMERS.forEach(start -> {
-                    readable.add(start + parts[1]);
-                    writable.add(start + parts[1]);
+                    readable.add(StreamPattern.of(start + streams));
+                    writable.add(StreamPattern.of(start + streams));
                 });
             default -> {
                 return false;
@@ -96,11 +98,15 @@ public final class Rights {
 
     /** @param streams a name, or a prefix with {@code *} */
     public boolean erases(String streams) {
-        return has(ERASER) || erasable.has(streams);
+        return has(ERASER) || erasable.includes(StreamPattern.of(streams));
     }
 
     public boolean reads(String stream) {
         return has(READER) || readable.has(stream);
+    }
+
+    public boolean readsAll(StreamPattern streams) {
+        return streams.isPrefix() ? unreadable(streams.start()).isEmpty() : reads(streams.start());
     }
 
     public boolean writes(String stream) {
@@ -117,8 +123,8 @@ public final class Rights {
         return has(READER) ? Optional.empty() : readable.uncovered(prefix);
     }
 
-    /** The names and prefixes with {@code *} among which all readable streams are, in the order of their text. */
-    public List<String> readablePatterns() {
-        return has(READER) ? List.of("*") : readable.patterns();
+    /** The names and prefixes among which all readable streams are, in the order of their text. */
+    public List<StreamPattern> readablePatterns() {
+        return has(READER) ? List.of(StreamPattern.ofPrefix("")) : readable.patterns();
     }
 }

@@ -1,6 +1,7 @@
 package io.replicatedlog.access;
 
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -24,14 +25,10 @@ final class StreamSet {
 
     private final NavigableSet<String> consumerPrefixes = new TreeSet<>();
 
-    private static String withoutStar(String pattern) {
-        return pattern.endsWith("*") ? pattern.substring(0, pattern.length() - 1) : pattern;
-    }
-
-    void add(String pattern) {
-        String start = withoutStar(pattern);
-        if (start.equals(pattern)) {
-            names.add(pattern);
+    void add(StreamPattern pattern) {
+        String start = pattern.start();
+        if (!pattern.isPrefix()) {
+            names.add(start);
         } else if (!hasPrefixOf(start)) {
             prefixesFor(start).removeIf(longer -> longer.startsWith(start));
             prefixesFor(start).add(start);
@@ -46,6 +43,10 @@ final class StreamSet {
         return !name.isEmpty() && (names.contains(name) || hasPrefixOf(name));
     }
 
+    boolean includes(StreamPattern pattern) {
+        return pattern.isPrefix() ? hasPrefixOf(pattern.start()) : has(pattern.start());
+    }
+
     /** The start of some names with this prefix that are not in this set; empty if all are. */
     Optional<String> uncovered(String prefix) {
         return Stream.concat(
@@ -54,11 +55,11 @@ final class StreamSet {
                 .findFirst();
     }
 
-    List<String> patterns() {
-        Stream<String> starred =
-                Stream.concat(prefixes.stream(), consumerPrefixes.stream()).map(prefix -> prefix + '*');
-        return Stream.concat(names.stream(), starred)
-                .sorted(Comparator.comparing(StreamSet::withoutStar))
+    List<StreamPattern> patterns() {
+        Stream<StreamPattern> starred =
+                Stream.concat(prefixes.stream(), consumerPrefixes.stream()).map(StreamPattern::ofPrefix);
+        return Stream.concat(names.stream().map(StreamPattern::ofName), starred)
+                .sorted(Comparator.comparing(StreamPattern::start))
                 .toList();
     }
 

@@ -1,6 +1,7 @@
 package io.replicatedlog.consumers;
 
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 
 /** The name of a consumer, which gives the names of its two streams. */
 public record ConsumerName(String text) {
@@ -27,11 +28,9 @@ public record ConsumerName(String text) {
     /**
      * Returns whether this consumer receives the entries of a stream. It receives the streams of consumers only if it asks for
      * them, and never its own.
-     *
-     * @param selected a stream, or a prefix and {@code *}
      */
-    boolean reads(String selected, String stream) {
-        return StreamName.includes(selected, stream) && !stream.equals(positions()) && !stream.equals(failed());
+    boolean reads(StreamPattern selected, String stream) {
+        return selected.covers(stream) && !stream.equals(positions()) && !stream.equals(failed());
     }
 
     @Override

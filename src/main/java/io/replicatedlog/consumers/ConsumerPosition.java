@@ -1,7 +1,7 @@
 package io.replicatedlog.consumers;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
@@ -108,7 +108,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
         if (isDeleted()) {
             return wrongNumber(Long.MAX_VALUE, GENERATION).or(() -> wrongNumber(offset, RETRIED));
         }
-        if (!StreamName.isPattern(streams())) {
+        if (!pattern().isValid()) {
             return Optional.of(new Fault(STREAMS, "\"streams\" must be the name of a stream, or a prefix and *"));
         }
         if (!json.containsKey(NEXT)) {
@@ -175,6 +175,10 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     public String streams() {
         return json.getString(STREAMS, "");
+    }
+
+    StreamPattern pattern() {
+        return StreamPattern.of(streams());
     }
 
     public long next() {

@@ -168,7 +168,7 @@ public final class PositionChanges {
             throw refusal("never sets an erasure aside, because its copies would stay. Mend the handler");
         }
         Entry entry = log.entry(offset)
-                .filter(found -> name.reads(position.streams(), found.stream()))
+                .filter(found -> name.reads(position.pattern(), found.stream()))
                 .orElseThrow(() -> refusal("has no entry at offset " + offset + ": "
                         + (offset < log.start()
                                 ? "that offset is trimmed, so the log cannot keep a copy. Mend the handler, or give up all trimmed and failed entries with \"consumers dismiss\""

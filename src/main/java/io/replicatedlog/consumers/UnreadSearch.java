@@ -4,6 +4,7 @@ import io.replicatedlog.consumers.ConsumerState.Unread;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.ReadLevel;
@@ -28,7 +29,7 @@ final class UnreadSearch {
 
     private final ConsumerLog log;
     private final ConsumerName name;
-    private final String selected;
+    private final StreamPattern selected;
     private final long from;
     private final Set<Long> aside;
 
@@ -49,7 +50,7 @@ final class UnreadSearch {
     UnreadSearch(ConsumerLog log, ConsumerName name, ConsumerPosition position) {
         this.log = log;
         this.name = name;
-        this.selected = position.streams();
+        this.selected = position.pattern();
         this.from = position.next();
         this.aside = position.aside();
         this.erasures = Optional.of(new SelectedErasures(selected, log.shown())).filter(any -> position.hasErasures());
@@ -60,7 +61,7 @@ final class UnreadSearch {
     /** Returns whether a search behind another position would find the same entries. */
     boolean serves(ConsumerPosition position) {
         return position.next() == from
-                && position.streams().equals(selected)
+                && position.pattern().equals(selected)
                 && position.hasErasures() == erasures.isPresent()
                 && position.aside().equals(aside);
     }
@@ -70,7 +71,7 @@ final class UnreadSearch {
         if (oldest.filter(entry -> entry.offset() < log.start()).isPresent()) {
             forgetFound();
         }
-        for (boolean isCheap = count == 0 && !isPrefix();
+        for (boolean isCheap = count == 0 && !selected.isPrefix();
                 count < enough && next < until && (isCheap || hasTime.getAsBoolean());
                 isCheap = false) {
             passTrim();
@@ -100,16 +101,12 @@ final class UnreadSearch {
         return hasMetTrim;
     }
 
-    private boolean isPrefix() {
-        return selected.endsWith("*");
-    }
-
     private void passTrim() {
         long start = log.start();
         if (next < start) {
-            hasMetTrim |= isPrefix()
+            hasMetTrim |= selected.isPrefix()
                     || next == 0
-                    || log.hasTrimmed(selected, next)
+                    || log.hasTrimmed(selected.start(), next)
                     || erasures.isPresent() && log.hasTrimmed(Erasure.STREAM, next);
             next = start;
         }
@@ -117,7 +114,8 @@ final class UnreadSearch {
 
     private void step(long until, int most) {
         long start = log.start();
-        Optional<List<String>> streams = isPrefix() ? fewStreams(until) : Optional.of(List.of(selected));
+        Optional<List<String>> streams =
+                selected.isPrefix() ? fewStreams(until) : Optional.of(List.of(selected.start()));
         if (streams.isEmpty()) {
             scanPage(until);
             return;
@@ -145,7 +143,7 @@ final class UnreadSearch {
         if (hasManyStreams || until - next <= FEW_STREAMS) {
             return Optional.empty();
         }
-        List<StreamSummary> all = log.streams().list(selected.replace("*", ""), "", FEW_STREAMS + 1);
+        List<StreamSummary> all = log.streams().list(selected.start(), "", FEW_STREAMS + 1);
         hasManyStreams = all.size() > FEW_STREAMS;
         return hasManyStreams
                 ? Optional.empty()

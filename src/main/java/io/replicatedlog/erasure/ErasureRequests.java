@@ -238,7 +238,8 @@ public final class ErasureRequests {
     /** After a restore, expiry counts from zero. So an operator may erase the protected entries that are past their own rule. */
     private void requireUnprotectedOrExpired(String streams, Optional<Instant> until) {
         Optional<StreamRules.Expire> rule = rules.expiryOfProtected(streams);
-        Optional<Instant> latest = rule.map(own -> Instant.ofEpochMilli(clock.wallClockMs() - own.ageMs()));
+        Optional<Instant> latest = rule.map(
+                own -> Instant.ofEpochMilli(clock.wallClockMs() - own.age().ms()));
         if (until.isEmpty() || latest.isEmpty() || until.get().isAfter(latest.get())) {
             requireUnprotected(
                     streams,

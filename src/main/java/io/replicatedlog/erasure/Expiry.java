@@ -58,7 +58,7 @@ public final class Expiry {
         this.unexpired = new UnexpiredMessages(rules, shown, storage.note("expiry-messages"), clock);
         rules.expire()
                 .forEach(rule -> ages.computeIfAbsent(
-                        rule.ageMs(),
+                        rule.age().ms(),
                         ageMs -> new MeasuredAge(log, primary, ageMs, storage.note("expiry-" + ageMs), clock)));
     }
 
@@ -79,7 +79,7 @@ public final class Expiry {
     /** The messages are forgotten only once their erasure is committed. So an erasure that is lost is repeated. */
     private void expire(String selection) {
         Expire rule = rules.ruleOf(selection).orElseThrow();
-        Erasure erasure = new Erasure(selection, ages.get(rule.ageMs()).expiredBefore());
+        Erasure erasure = new Erasure(selection, ages.get(rule.age().ms()).expiredBefore());
         boolean hasExpiredSpan = unexpired.joinBelow(selection, erasure.before());
         long first = unexpired.first(selection);
         if (!primary.isEstablished()
@@ -90,7 +90,8 @@ public final class Expiry {
         boolean isAppended =
                 requests.expire(erasure, first, first < log.start() && hasExpiredSpan, "expired after " + rule.age());
         if (isAppended || first < log.start()) {
-            dueMs.put(selection, clock.nowMs() + Math.min(MAX_STEP_MS, rule.ageMs() / UnexpiredMessages.SPANS));
+            dueMs.put(
+                    selection, clock.nowMs() + Math.min(MAX_STEP_MS, rule.age().ms() / UnexpiredMessages.SPANS));
         } else {
             unexpired.forget(erasure);
         }

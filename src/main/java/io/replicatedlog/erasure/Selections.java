@@ -34,11 +34,11 @@ record Selections(Log log, NamedStreams streams) {
 
     /** @param doneUntil the erasures below this offset have left no message of theirs */
     List<Place> places(Erasure erasure, long doneUntil) {
-        if (erasure.prefix().isEmpty()) {
+        if (!erasure.pattern().isPrefix()) {
             return List.of(
                     new Place(erasure.streams(), erasure.isOfOneEntry() ? erasure.before() - 1 : 0, erasure.before()));
         }
-        List<StreamSummary> few = fewStreams(erasure.prefix().get()).orElse(null);
+        List<StreamSummary> few = fewStreams(erasure.pattern().start()).orElse(null);
         return few == null
                 ? List.of(new Place("", erasedBefore(erasure.streams(), doneUntil), erasure.before()))
                 : few.stream()
@@ -58,9 +58,8 @@ record Selections(Log log, NamedStreams streams) {
     /** Returns true if the log certainly has no stream that the erasure names. */
     boolean lacksStreams(Erasure erasure) {
         try {
-            return streams.list(erasure.prefix().orElse(erasure.streams()), "", 1).stream()
-                    .noneMatch(first ->
-                            erasure.prefix().isPresent() || first.name().equals(erasure.streams()));
+            return streams.list(erasure.pattern().start(), "", 1).stream()
+                    .noneMatch(first -> erasure.pattern().matches(first.name()));
         } catch (IndexBehindException | StorageException e) {
             return false;
         }
@@ -99,7 +98,7 @@ record Selections(Log log, NamedStreams streams) {
         long committed = streams.named(Erasure.STREAM).end();
         return places(erasure, committed).stream().anyMatch(place -> {
             EntrySource source = place.stream().isEmpty()
-                    ? streams.withPrefix(erasure.prefix().orElseThrow())
+                    ? streams.withPrefix(erasure.pattern().start())
                     : streams.named(place.stream());
             return hasMessage(source, erasure, Math.max(from, place.from()));
         });
@@ -128,8 +127,8 @@ record Selections(Log log, NamedStreams streams) {
                 new Erasures().addFrom(log, 0, streams.named(Erasure.STREAM).end());
         long messages = 0;
         long names = 0;
-        String start = erasure.prefix().orElse(erasure.streams());
-        List<StreamSummary> some = streams.list(start, "", erasure.prefix().isPresent() ? COUNTED_AT_ONCE : 1);
+        String start = erasure.pattern().start();
+        List<StreamSummary> some = streams.list(start, "", erasure.pattern().isPrefix() ? COUNTED_AT_ONCE : 1);
         while (!some.isEmpty()) {
             for (StreamSummary stream : some) {
                 long before = messages;

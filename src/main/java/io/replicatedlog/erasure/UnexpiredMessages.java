@@ -3,7 +3,7 @@ package io.replicatedlog.erasure;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
 import io.replicatedlog.settings.StreamRules;
@@ -103,14 +103,16 @@ final class UnexpiredMessages {
             known.getLast().last = last;
         } else {
             known.add(new Span(
-                    first, last, nowMs + rules.ruleOf(selection).orElseThrow().ageMs() / SPANS));
+                    first,
+                    last,
+                    nowMs + rules.ruleOf(selection).orElseThrow().age().ms() / SPANS));
         }
     }
 
     /** Forgets the messages that an erasure selects, if it covers their whole selection. */
     void forget(Erasure erasure) {
         spans.forEach((selection, known) -> {
-            if (StreamName.includes(erasure.streams(), selection)) {
+            if (erasure.pattern().includes(StreamPattern.of(selection))) {
                 known.removeIf(span -> span.last < erasure.before());
                 known.forEach(span -> span.first = Math.max(span.first, erasure.before()));
             }

@@ -1,5 +1,6 @@
 package io.replicatedlog.retention;
 
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.primary.PrimaryLog;
@@ -22,7 +23,7 @@ public final class MinimumAge {
     private static final int PAGE_ENTRIES = 1_000;
     private static final int PAGE_BYTES = 1 << 20;
 
-    private final Optional<Keep> keep;
+    private final Optional<Age> keep;
     private final Log log;
     private final PrimaryLog primary;
     private final Clock clock;
@@ -42,7 +43,7 @@ public final class MinimumAge {
     record Allowed(long offset, boolean isFinal) {}
 
     /** @param keep empty to allow every trim */
-    public MinimumAge(Optional<Keep> keep, Log log, PrimaryLog primary, Clock clock) {
+    public MinimumAge(Optional<Age> keep, Log log, PrimaryLog primary, Clock clock) {
         this.keep = keep;
         this.log = log;
         this.primary = primary;
@@ -50,7 +51,7 @@ public final class MinimumAge {
         this.startDifferenceMs = clock.wallClockMs() - clock.nowMs();
     }
 
-    Optional<Keep> keep() {
+    Optional<Age> keep() {
         return keep;
     }
 

@@ -11,6 +11,7 @@ import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.runtime.RequestRefusedException.Reason;
+import io.replicatedlog.settings.Keep;
 import io.replicatedlog.storage.Note;
 import io.replicatedlog.time.Clock;
 import java.util.Optional;
@@ -91,7 +92,7 @@ public final class Retention {
             if (old.isFinal() && old.offset() < excess && !isExcessReported) {
                 isExcessReported = true;
                 LOG.warning("The log exceeds replicatedlog.retention-bytes, because "
-                        + age.keep().orElseThrow() + " keeps its entries");
+                        + Keep.describe(age.keep().orElseThrow()) + " keeps its entries");
             }
             log.holds().trim(old.offset(), allowed -> {
                 primary.trim(allowed);

@@ -78,7 +78,7 @@ public final class TrimRequests {
                             + ", and nothing is deleted yet; repeat the trim to continue");
         }
         if (allowed.offset() < before) {
-            throw new TooYoungException(age.keep().map(Keep::toString).orElseThrow(), before, allowed.offset());
+            throw new TooYoungException(age.keep().map(Keep::describe).orElseThrow(), before, allowed.offset());
         }
         return new Checked(logId, log.start(), before);
     }

@@ -1,5 +1,6 @@
 package io.replicatedlog.settings;
 
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.RecordFormat;
 import java.net.InetAddress;
 import java.net.URI;
@@ -304,7 +305,7 @@ public final class NodeConfigReader {
         if (!value.equals("file") && !value.equals("memory")) {
             throw new ConfigurationException(property, value, "file or memory");
         }
-        Optional<Keep> keep = Keep.read(this::value);
+        Optional<Age> keep = Keep.read(this::value);
         return new StorageConfig(
                 value.equals("file") ? Optional.of(dataDirectory()) : Optional.empty(),
                 number("replicatedlog.max-log-bytes", heapBytes / 2, 1, heapBytes / 4 * 3),
@@ -316,7 +317,7 @@ public final class NodeConfigReader {
                         "replicatedlog.retention-ms",
                         1_000,
                         keep,
-                        keep.map(Keep::ms).orElse(0L)),
+                        keep.map(Age::ms).orElse(0L)),
                 keep,
                 new StorageConfig.Scrub(
                         number("replicatedlog.scrub-period-ms", DAY_MS, 0, 365 * DAY_MS),
@@ -328,7 +329,7 @@ public final class NodeConfigReader {
     }
 
     /** A retention that contradicts the minimum age is a mistake. */
-    private OptionalLong requireKept(String property, long min, Optional<Keep> keep, long leastKept) {
+    private OptionalLong requireKept(String property, long min, Optional<Age> keep, long leastKept) {
         OptionalLong retention = retention(property, min);
         if (retention.isPresent()
                 && keep.isPresent()
@@ -336,7 +337,8 @@ public final class NodeConfigReader {
             throw new ConfigurationException(
                     property,
                     Long.toString(retention.getAsLong()),
-                    (keep.get().isForever() ? "no value" : "at least " + leastKept) + ", because of " + keep.get());
+                    (keep.get().isForever() ? "no value" : "at least " + leastKept) + ", because of "
+                            + Keep.describe(keep.get()));
         }
         return retention;
     }

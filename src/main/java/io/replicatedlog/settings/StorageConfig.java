@@ -1,5 +1,6 @@
 package io.replicatedlog.settings;
 
+import io.replicatedlog.log.Age;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +26,7 @@ public record StorageConfig(
         int diskTimeoutMs,
         OptionalLong retentionBytes,
         OptionalLong retentionMs,
-        Optional<Keep> keep,
+        Optional<Age> keep,
         Scrub scrub,
         Erase erase) {
 

@@ -1,9 +1,9 @@
 package io.replicatedlog.settings;
 
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
-import java.time.Duration;
+import io.replicatedlog.log.StreamPattern;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,40 +26,46 @@ public final class StreamRules {
     private static final String EXPIRE = "replicatedlog.expire";
 
     /** In the order of their text. */
-    private final List<String> protect;
+    private final List<StreamPattern> protect;
 
     /** With the stream of trims, if the log records them. */
-    private final List<String> guarded;
+    private final List<StreamPattern> guarded;
 
     /** The streams that each rule leaves out. A rule comes before every wider one. */
-    private final Map<Expire, List<String>> exceptions = new LinkedHashMap<>();
+    private final Map<Expire, List<StreamPattern>> exceptions = new LinkedHashMap<>();
 
-    /**
-     * A rule that erases old entries.
-     *
-     * @param streams a name, or a prefix with {@code *}
-     * @param age as the operator wrote it, such as {@code 90d}
-     */
-    public record Expire(String streams, String age, long ageMs) {}
+    /** A rule that erases old entries. */
+    public record Expire(StreamPattern streams, Age age) {
 
-    private StreamRules(List<String> protect, List<Expire> expire, boolean recordsTrims) {
-        this.protect = protect.stream().distinct().sorted().toList();
+        /** As in the setting. */
+        @Override
+        public String toString() {
+            return streams + "=" + age;
+        }
+    }
+
+    private StreamRules(List<StreamPattern> protect, List<Expire> expire, boolean recordsTrims) {
+        this.protect = protect.stream()
+                .distinct()
+                .sorted(Comparator.comparing(StreamPattern::toString))
+                .toList();
         this.guarded = Stream.concat(
-                        this.protect.stream(), Stream.of(StreamName.TRIMS).filter(any -> recordsTrims))
+                        this.protect.stream(),
+                        Stream.of(StreamPattern.ofName(StreamName.TRIMS)).filter(any -> recordsTrims))
                 .distinct()
                 .toList();
         expire.stream()
-                .sorted(Comparator.comparing((Expire rule) -> rule.streams().endsWith("*"))
-                        .thenComparing(rule -> -rule.streams().length())
-                        .thenComparing(Expire::streams)
-                        .thenComparing(Expire::ageMs))
+                .sorted(Comparator.comparing((Expire rule) -> rule.streams().isPrefix())
+                        .thenComparing(rule -> -rule.streams().start().length())
+                        .thenComparing(rule -> rule.streams().start())
+                        .thenComparing(rule -> rule.age().ms()))
                 .filter(rule -> exceptions.keySet().stream()
                         .noneMatch(known -> known.streams().equals(rule.streams())))
                 .forEachOrdered(rule -> exceptions.put(
                         rule,
                         Stream.concat(guarded.stream(), expire.stream().map(Expire::streams))
-                                .filter(other ->
-                                        !other.equals(rule.streams()) && StreamName.includes(rule.streams(), other))
+                                .filter(other -> !other.equals(rule.streams())
+                                        && rule.streams().includes(other))
                                 .toList()));
     }
 
@@ -78,21 +84,22 @@ public final class StreamRules {
 
     /** A person who means months would erase a protected stream at once. */
     private void refuseMinutes(Expire rule) {
-        if (Ages.isInMinutes(rule.age())
-                && protect.stream().anyMatch(pattern -> StreamName.includes(pattern, rule.streams()))) {
+        Optional<String> ambiguity = rule.age().ambiguity();
+        if (ambiguity.isPresent() && protect.stream().anyMatch(pattern -> pattern.includes(rule.streams()))) {
             throw new ConfigurationException(
-                    EXPIRE,
-                    rule.streams() + "=" + rule.age(),
-                    "an age in d, y, h or s for a protected stream, because m means minutes, not months");
+                    EXPIRE, rule.toString(), "another unit for a protected stream, because " + ambiguity.get());
         }
     }
 
     /** A warning for each rule of expiry by which a person might mean months. */
     List<String> warnings() {
         return expire().stream()
-                .filter(rule -> Ages.isInMinutes(rule.age()))
-                .map(rule -> EXPIRE + " erases the entries of " + rule.streams() + " after " + Ages.inWords(rule.age())
-                        + ", because m means minutes. For months, give days")
+                .flatMap(rule -> rule
+                        .age()
+                        .ambiguity()
+                        .map(why -> EXPIRE + " erases the entries of " + rule.streams() + " after "
+                                + rule.age().inWords() + ", because " + why)
+                        .stream())
                 .toList();
     }
 
@@ -100,17 +107,18 @@ public final class StreamRules {
         return Stream.of(list.orElse("").split(",")).map(String::strip).filter(item -> !item.isEmpty());
     }
 
-    private static String protection(String pattern) {
-        if (!StreamName.isPattern(pattern)) {
+    private static StreamPattern protection(String text) {
+        StreamPattern pattern = StreamPattern.of(text);
+        if (!pattern.isValid()) {
             throw new ConfigurationException(
                     PROTECT,
-                    pattern,
+                    text,
                     "STREAM or PREFIX*, comma-separated, such as audit-*,ledger; a name has " + StreamName.ALLOWED);
         }
-        if (pattern.startsWith(StreamName.FAILED)) {
+        if (pattern.start().startsWith(StreamName.FAILED)) {
             throw new ConfigurationException(
                     PROTECT,
-                    pattern,
+                    text,
                     "streams other than failed:…, whose records are erased with the entries that they copy");
         }
         return pattern;
@@ -118,20 +126,20 @@ public final class StreamRules {
 
     private static Expire expiry(String text) {
         String[] parts = text.split("\\s*=\\s*", 2);
-        Optional<Duration> age =
-                parts.length == 2 && parts[1].matches("[1-9][0-9]{0,5}.") ? Ages.parse(parts[1]) : Optional.empty();
+        Optional<Age> age =
+                parts.length == 2 && parts[1].matches("[1-9][0-9]{0,5}[a-z]+") ? Age.parse(parts[1]) : Optional.empty();
         if (age.isEmpty() || !Erasure.isSelection(parts[0])) {
             throw new ConfigurationException(
                     EXPIRE,
                     text,
-                    "STREAM=AGE or PREFIX*=AGE, comma-separated, with an age in s, m, h, d or y, such as mail-*=90d");
+                    "STREAM=AGE or PREFIX*=AGE, comma-separated, with an age in " + Age.UNITS + ", such as mail-*=90d");
         }
-        return new Expire(parts[0], parts[1], age.get().toMillis());
+        return new Expire(StreamPattern.of(parts[0]), age.get());
     }
 
     /** The names and prefixes of the protected streams. */
     public List<String> protect() {
-        return protect;
+        return protect.stream().map(StreamPattern::toString).toList();
     }
 
     public List<Expire> expire() {
@@ -139,14 +147,12 @@ public final class StreamRules {
     }
 
     /** A protection that covers some of these streams. */
-    public Optional<String> protectionIn(String streams) {
-        return guarded.stream()
-                .filter(pattern -> StreamName.overlap(pattern, streams))
-                .findFirst();
+    public Optional<StreamPattern> protectionIn(String streams) {
+        return guarded.stream().filter(StreamPattern.of(streams)::overlaps).findFirst();
     }
 
     /** Names the setting behind a result of {@link #protectionIn}. */
-    public String describe(String protection) {
+    public String describe(StreamPattern protection) {
         return protect.contains(protection)
                 ? PROTECT + " has the rule " + protection
                 : Keep.PROPERTY + " protects " + protection;
@@ -157,26 +163,33 @@ public final class StreamRules {
      *
      * @return the rule with the longest age; empty if one of them never expires, or none is protected
      */
-    public Optional<Expire> expiryOfProtected(String streams) {
+    public Optional<Expire> expiryOfProtected(String selection) {
+        StreamPattern streams = StreamPattern.of(selection);
+
         // Each stream has the rules of the narrowest of these patterns that covers it.
         List<Optional<Expire>> rules = Stream.of(
                         Stream.of(streams), guarded.stream(), expire().stream().map(Expire::streams))
                 .flatMap(patterns -> patterns)
-                .filter(part -> StreamName.includes(streams, part))
-                .filter(part -> guarded.stream().anyMatch(pattern -> StreamName.includes(pattern, part)))
+                .filter(streams::includes)
+                .filter(part -> guarded.stream().anyMatch(pattern -> pattern.includes(part)))
                 .map(part -> ruleOf(part)
-                        .filter(rule ->
-                                exceptions.get(rule).stream().noneMatch(other -> StreamName.includes(other, part))))
+                        .filter(rule -> exceptions.get(rule).stream().noneMatch(other -> other.includes(part))))
                 .toList();
         return rules.contains(Optional.empty())
                 ? Optional.empty()
-                : rules.stream().map(Optional::orElseThrow).max(Comparator.comparingLong(Expire::ageMs));
+                : rules.stream()
+                        .map(Optional::orElseThrow)
+                        .max(Comparator.comparingLong(rule -> rule.age().ms()));
     }
 
     /** The most specific rule that covers a stream or a selection. */
     public Optional<Expire> ruleOf(String streams) {
+        return ruleOf(StreamPattern.of(streams));
+    }
+
+    private Optional<Expire> ruleOf(StreamPattern streams) {
         for (Expire rule : exceptions.keySet()) {
-            if (StreamName.includes(rule.streams(), streams)) {
+            if (rule.streams().includes(streams)) {
                 return Optional.of(rule);
             }
         }
@@ -186,16 +199,17 @@ public final class StreamRules {
     /** The selection with which a stream expires; empty if it does not expire. */
     public Optional<String> selectionOf(String stream) {
         return ruleOf(stream).flatMap(rule -> {
-            List<String> leftOut = exceptions.get(rule);
+            List<StreamPattern> leftOut = exceptions.get(rule);
             if (leftOut.isEmpty()) {
-                return Optional.of(rule.streams());
+                return Optional.of(rule.streams().toString());
             }
             return Stream.concat(
-                            IntStream.rangeClosed(rule.streams().length(), stream.length())
-                                    .mapToObj(length -> stream.substring(0, length) + '*'),
-                            Stream.of(stream))
+                            IntStream.rangeClosed(rule.streams().start().length() + 1, stream.length())
+                                    .mapToObj(length -> StreamPattern.ofPrefix(stream.substring(0, length))),
+                            Stream.of(StreamPattern.ofName(stream)))
                     .filter(selection -> isFree(selection, leftOut))
-                    .findFirst();
+                    .findFirst()
+                    .map(StreamPattern::toString);
         });
     }
 
@@ -206,25 +220,28 @@ public final class StreamRules {
         return all;
     }
 
-    private static void divide(String selection, List<String> leftOut, List<String> all) {
+    private static void divide(StreamPattern selection, List<StreamPattern> leftOut, List<String> all) {
         if (isFree(selection, leftOut)) {
-            all.add(selection);
-        } else if (leftOut.stream().noneMatch(other -> StreamName.includes(other, selection))) {
-            String prefix = selection.substring(0, selection.length() - 1);
-            Stream.concat(Stream.of(prefix), IntStream.range('!', '~' + 1).mapToObj(next -> prefix + (char) next + '*'))
-                    .filter(part -> StreamName.isPattern(part) && StreamName.includes(selection, part))
+            all.add(selection.toString());
+        } else if (leftOut.stream().noneMatch(other -> other.includes(selection))) {
+            String prefix = selection.start();
+            Stream.concat(
+                            Stream.of(StreamPattern.ofName(prefix)),
+                            IntStream.range('!', '~' + 1)
+                                    .mapToObj(next -> StreamPattern.ofPrefix(prefix + (char) next)))
+                    .filter(part -> part.isValid() && selection.includes(part))
                     .forEach(part -> divide(part, leftOut, all));
         }
     }
 
-    private static boolean isFree(String selection, List<String> leftOut) {
-        return leftOut.stream().noneMatch(other -> StreamName.overlap(other, selection));
+    private static boolean isFree(StreamPattern selection, List<StreamPattern> leftOut) {
+        return leftOut.stream().noneMatch(selection::overlaps);
     }
 
     /** The same for the same rules, however they were written. */
     public String expiryText() {
         return exceptions.keySet().stream()
-                .map(rule -> rule.streams() + "=" + rule.ageMs())
+                .map(rule -> rule.streams() + "=" + rule.age().ms())
                 .toList()
                 .toString();
     }
@@ -241,9 +258,6 @@ public final class StreamRules {
 
     @Override
     public String toString() {
-        return "protect=" + protect + ", expire="
-                + expire().stream()
-                        .map(rule -> rule.streams() + "=" + rule.age())
-                        .toList();
+        return "protect=" + protect + ", expire=" + expire();
     }
 }

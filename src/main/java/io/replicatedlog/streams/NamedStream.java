@@ -4,6 +4,7 @@ import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntriesReplacedException;
 import io.replicatedlog.reading.EntrySource;
@@ -136,7 +137,7 @@ record NamedStream(
     public EntrySource withErasures() {
         return new WithErasures(
                 this,
-                name,
+                StreamPattern.ofName(name),
                 shown,
                 Optional.of(new NamedStream(Erasure.STREAM, log, shown, index, extendIndex, false, EntryFilter.NONE)));
     }

@@ -3,6 +3,7 @@ package io.replicatedlog.streams;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
@@ -76,7 +77,7 @@ record ScannedLog(
     @Override
     public EntrySource withErasures() {
         return prefix.isPresent()
-                ? new WithErasures(this, prefix.get() + '*', shown, Optional.empty())
+                ? new WithErasures(this, StreamPattern.ofPrefix(prefix.get()), shown, Optional.empty())
                 : new ScannedLog(prefix, filter, shown, showsErased, true);
     }
 
@@ -88,8 +89,7 @@ record ScannedLog(
 
     private boolean maySelect(Erasure erasure, String start) {
         if (!erasure.isOfOneEntry()) {
-            return erasure.streams().startsWith(start)
-                    || erasure.prefix().filter(start::startsWith).isPresent();
+            return erasure.streams().startsWith(start) || erasure.pattern().matches(start);
         }
         Records one = shown.log().read(erasure.before() - 1, 1, 1);
         return !one.isEmpty() && isOurs(one.streamAt(one.first()));

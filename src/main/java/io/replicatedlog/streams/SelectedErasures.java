@@ -3,7 +3,7 @@ package io.replicatedlog.streams;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.ReadLevel;
 import io.replicatedlog.reading.ShownRecords;
@@ -12,10 +12,8 @@ import java.util.Optional;
 /**
  * The erasures that select entries of some streams. Each is narrowed to these streams, and loses its reason and its writer. So a
  * reader learns nothing about other streams.
- *
- * @param streams a name, or a prefix and {@code *}
  */
-public record SelectedErasures(String streams, ShownRecords shown) {
+public record SelectedErasures(StreamPattern streams, ShownRecords shown) {
 
     /** Empty unless the log has such an erasure at this offset. */
     public Optional<Entry> at(long offset) {
@@ -40,14 +38,14 @@ public record SelectedErasures(String streams, ShownRecords shown) {
         if (erasure.isOfOneEntry()) {
             return Optional.of(erasure)
                     .filter(one -> entryAt(one.before() - 1)
-                            .map(entry -> StreamName.includes(streams, entry.stream()))
+                            .map(entry -> streams.covers(entry.stream()))
                             .orElse(true));
         }
-        if (StreamName.includes(streams, erasure.streams())) {
+        if (streams.includes(erasure.pattern())) {
             return Optional.of(erasure);
         }
-        return StreamName.includes(erasure.streams(), streams)
-                ? Optional.of(new Erasure(streams, erasure.before()))
+        return erasure.pattern().includes(streams)
+                ? Optional.of(new Erasure(streams.toString(), erasure.before()))
                 : Optional.empty();
     }
 

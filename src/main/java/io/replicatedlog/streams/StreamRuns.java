@@ -5,7 +5,7 @@ import static io.replicatedlog.log.RecordFormat.UNKNOWN_PREVIOUS;
 
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Records;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,9 +92,9 @@ record StreamRuns(BufferedStore store, int runOffsets) {
             return 0; // erasures cannot be erased
         }
         return IntStream.rangeClosed(1, name.length())
-                .mapToObj(length -> name.substring(0, length))
-                .filter(prefix -> StreamName.isCovered(name, prefix))
-                .mapToLong(prefix -> erasedBy(prefix + '*'))
+                .mapToObj(length -> StreamPattern.ofPrefix(name.substring(0, length)))
+                .filter(prefix -> prefix.covers(name))
+                .mapToLong(prefix -> erasedBy(prefix.toString()))
                 .reduce(erasedBy(name), Math::max);
     }
 

@@ -1,6 +1,7 @@
 package io.replicatedlog.streams;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.LogPages;
 import io.replicatedlog.reading.NewestFirst;
@@ -16,10 +17,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A stream or a prefix, together with the erasures that select its entries.
  *
- * @param streams the name, or the prefix and {@code *}
  * @param erasures the stream of all erasures; empty if {@code entries} notices each trim and each new entry of the log
  */
-record WithErasures(EntrySource entries, String streams, ShownRecords shown, Optional<NamedStream> erasures)
+record WithErasures(EntrySource entries, StreamPattern streams, ShownRecords shown, Optional<NamedStream> erasures)
         implements EntrySource {
 
     @Override

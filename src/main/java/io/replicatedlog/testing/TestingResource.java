@@ -18,6 +18,7 @@ import io.replicatedlog.protocol.RestClients;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
+import io.replicatedlog.settings.Keep;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.security.RolesAllowed;
@@ -104,7 +105,7 @@ public class TestingResource {
             return Problem.response(
                     ProblemType.CANNOT_TRIM,
                     "The log cannot be emptied: this node has "
-                            + config.storage().keep().get());
+                            + Keep.describe(config.storage().keep().get()));
         }
         if (config.forbidsEmptyLog()) {
             return Problem.response(

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.Seeds;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -40,17 +40,19 @@ class StreamRulesTest {
             for (int i = 0; i < 30; i++) {
                 String stream = name(random);
                 Optional<String> rule = expire.stream()
-                        .filter(one -> StreamName.includes(one, stream))
+                        .filter(one -> StreamPattern.of(one).covers(stream))
                         .max(Comparator.comparing(one -> one.endsWith("*") ? one.length() : Integer.MAX_VALUE))
                         .filter(one -> protect.stream()
-                                .allMatch(other ->
-                                        !StreamName.includes(other, stream) || StreamName.includes(other, one)));
+                                .allMatch(other -> !StreamPattern.of(other).covers(stream)
+                                        || StreamPattern.of(other).includes(StreamPattern.of(one))));
 
-                assertThat(rules.selectionOf(stream).flatMap(rules::ruleOf).map(StreamRules.Expire::streams))
+                assertThat(rules.selectionOf(stream)
+                                .flatMap(rules::ruleOf)
+                                .map(found -> found.streams().toString()))
                         .as("%s with %s", stream, rules)
                         .isEqualTo(rule);
                 assertThat(selections.stream()
-                                .filter(one -> StreamName.includes(one, stream))
+                                .filter(one -> StreamPattern.of(one).covers(stream))
                                 .toList())
                         .isEqualTo(rules.selectionOf(stream).stream().toList());
             }
@@ -70,9 +72,9 @@ class StreamRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1y, 366", "4y, 1461", "7y, 2557", "90d, 90"})
-    void shouldNeverTakeYearsForShorterThanTheCalendar(String age, int days) {
-        assertThat(rules("", "a=" + age).expire().get(0).ageMs())
+    @CsvSource({"1y, 366", "4y, 1461", "7y, 2557", "90d, 90", "6mo, 184", "2w, 14"})
+    void shouldNeverTakeAnAgeForShorterThanTheCalendar(String age, int days) {
+        assertThat(rules("", "a=" + age).expire().get(0).age().ms())
                 .isEqualTo(Duration.ofDays(days).toMillis());
     }
 
@@ -123,5 +125,10 @@ class StreamRulesTest {
         assertThat(rules("b, a*,b", "x=1d , y*=2h").expiryText())
                 .isEqualTo(rules("", "y* = 120m,x=24h,").expiryText());
         assertThat(rules("b, a*,b", "").protect()).containsExactly("a*", "b");
+    }
+
+    @Test
+    void shouldGiveNewUnitsTheFingerprintThatEarlierReleasesHaveForDays() {
+        assertThat(rules("", "a*=1w,ab*=6mo,b=1s").expiryText()).isEqualTo("[b=1000, ab*=15897600000, a*=604800000]");
     }
 }

@@ -21,6 +21,7 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PendingAppends;
 import io.replicatedlog.primary.PrimaryLog;
@@ -29,8 +30,8 @@ import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.rules.NodeRules;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
-import io.replicatedlog.settings.Keep;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.StreamRules;
 import io.replicatedlog.storage.Storage;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -121,7 +122,7 @@ class ClusterState {
                 config.storage().erase().rules().protect(),
                 expire(),
                 retention(),
-                config.storage().keep().map(Keep::text).orElse(null),
+                config.storage().keep().map(Age::text).orElse(null),
                 !config.forbidsEmptyLog(),
                 leadership.risk().orElse(null),
                 replication.status().stream().map(this::document).toList(),
@@ -130,7 +131,7 @@ class ClusterState {
 
     private List<String> expire() {
         return config.storage().erase().rules().expire().stream()
-                .map(rule -> rule.streams() + "=" + rule.age())
+                .map(StreamRules.Expire::toString)
                 .toList();
     }
 
@@ -252,7 +253,7 @@ class ClusterState {
                 config.storage().erase().rules().protect(),
                 expire(),
                 retention(),
-                config.storage().keep().map(Keep::text).orElse(null),
+                config.storage().keep().map(Age::text).orElse(null),
                 !config.forbidsEmptyLog(),
                 document(caller));
     }

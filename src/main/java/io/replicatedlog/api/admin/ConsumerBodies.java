@@ -8,6 +8,7 @@ import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import jakarta.json.stream.JsonParser;
 import jakarta.json.stream.JsonParser.Event;
 import java.util.HashMap;
@@ -108,7 +109,7 @@ final class ConsumerBodies {
             throw wrong("Send either \"to\", with an offset, \"start\" or \"end\", or \"since\", with a time");
         }
         Optional<String> streams = Optional.ofNullable(found.get(STREAMS));
-        if (streams.filter(given -> !StreamName.isPattern(given)
+        if (streams.filter(given -> !StreamPattern.of(given).isValid()
                         || List.of(consumer.positions(), consumer.failed()).contains(given))
                 .isPresent()) {
             throw new BadRequestProblem(

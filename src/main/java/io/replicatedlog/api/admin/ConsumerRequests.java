@@ -12,6 +12,7 @@ import io.replicatedlog.consumers.PositionChanges;
 import io.replicatedlog.consumers.PositionChanges.Change;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.primary.AppendIntake;
 import io.replicatedlog.primary.Confirmations;
 import io.replicatedlog.reading.TimeRange;
@@ -105,7 +106,7 @@ class ConsumerRequests {
                         changes(name),
                         changes -> changes.setAside(
                                 offset,
-                                streams -> requireRead(permit, streams),
+                                streams -> requireRead(permit, StreamPattern.of(streams)),
                                 survey().errors(),
                                 config.bounds().maxMessageBytes()))
                 .thenApply(change -> ConsumerDocuments.ofSetAside(change, offset));
@@ -189,16 +190,14 @@ class ConsumerRequests {
     }
 
     private static Predicate<String> reads(Rights rights) {
-        return streams -> streams.endsWith("*")
-                ? rights.unreadable(streams.replace("*", "")).isEmpty()
-                : rights.reads(streams);
+        return streams -> rights.readsAll(StreamPattern.of(streams));
     }
 
-    private static void requireRead(Permit permit, String streams) {
-        if (streams.endsWith("*")) {
-            permit.requireReadOfPrefix(streams.replace("*", ""));
+    private static void requireRead(Permit permit, StreamPattern streams) {
+        if (streams.isPrefix()) {
+            permit.requireReadOfPrefix(streams.start());
         } else {
-            permit.requireRead(streams);
+            permit.requireRead(streams.start());
         }
     }
 }

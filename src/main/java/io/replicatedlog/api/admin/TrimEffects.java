@@ -3,7 +3,7 @@ package io.replicatedlog.api.admin;
 import io.replicatedlog.consumers.ConsumerLog;
 import io.replicatedlog.consumers.ConsumersBehind;
 import io.replicatedlog.log.ReplicatedLogException;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.streams.NamedStreams;
 import io.replicatedlog.streams.StreamSummary;
 import io.replicatedlog.time.Clock;
@@ -32,14 +32,15 @@ record TrimEffects(List<String> protect, List<String> consumers, boolean isCompl
             long untilMs = clock.nowMs() + SEARCH_MS;
             boolean isComplete = true;
             for (String rule : rules) {
-                String prefix = rule.replace("*", "");
-                List<StreamSummary> some = streams.list(prefix, "", rule.endsWith("*") ? STREAMS_AT_ONCE : 1);
-                while (!hasEntryBefore(some, rule, before)
+                StreamPattern pattern = StreamPattern.of(rule);
+                List<StreamSummary> some = streams.list(pattern.start(), "", pattern.isPrefix() ? STREAMS_AT_ONCE : 1);
+                while (!hasEntryBefore(some, pattern, before)
                         && some.size() == STREAMS_AT_ONCE
                         && clock.nowMs() < untilMs) {
-                    some = streams.list(prefix, some.get(STREAMS_AT_ONCE - 1).name(), STREAMS_AT_ONCE);
+                    some = streams.list(
+                            pattern.start(), some.get(STREAMS_AT_ONCE - 1).name(), STREAMS_AT_ONCE);
                 }
-                if (hasEntryBefore(some, rule, before)) {
+                if (hasEntryBefore(some, pattern, before)) {
                     protect.add(rule);
                 } else if (some.size() == STREAMS_AT_ONCE) {
                     isComplete = false;
@@ -52,7 +53,7 @@ record TrimEffects(List<String> protect, List<String> consumers, boolean isCompl
         }
     }
 
-    private static boolean hasEntryBefore(List<StreamSummary> streams, String rule, long offset) {
-        return streams.stream().anyMatch(stream -> stream.first() < offset && StreamName.includes(rule, stream.name()));
+    private static boolean hasEntryBefore(List<StreamSummary> streams, StreamPattern rule, long offset) {
+        return streams.stream().anyMatch(stream -> stream.first() < offset && rule.covers(stream.name()));
     }
 }

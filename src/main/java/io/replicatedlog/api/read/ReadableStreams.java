@@ -1,6 +1,7 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.access.Rights;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.streams.StreamSummary;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,12 @@ record ReadableStreams(Index index, Rights rights) {
 
     List<StreamSummary> list(String prefix, String after, int most) {
         List<StreamSummary> found = new ArrayList<>();
-        for (String pattern : rights.readablePatterns()) {
-            String start = pattern.replace("*", "");
+        for (StreamPattern pattern : rights.readablePatterns()) {
+            String start = pattern.start();
             String last = found.isEmpty() ? after : found.get(found.size() - 1).name();
             if (found.size() == most) {
                 break;
-            } else if (pattern.endsWith("*") && (start.startsWith(prefix) || prefix.startsWith(start))) {
+            } else if (pattern.isPrefix() && (start.startsWith(prefix) || prefix.startsWith(start))) {
                 addAll(start.length() > prefix.length() ? start : prefix, last, most, found);
             } else if (start.startsWith(prefix)) {
                 index.list(start, last, 1).stream()

@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.log.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param sinceMs the time of the change, in whole seconds
  */
-record AgeFile(long sinceMs, ArchiveAge age) {
+record AgeFile(long sinceMs, Age age) {
 
     private static final Pattern NAME = Pattern.compile(PartFile.TIME + "-([0-9a-z]+)\\.keep");
 
@@ -36,17 +37,17 @@ record AgeFile(long sinceMs, ArchiveAge age) {
         Matcher name = NAME.matcher(file.getFileName().toString());
         try {
             return name.matches()
-                    ? ArchiveAge.parse(name.group(2)).map(age -> new AgeFile(PartFile.ms(name.group(1)), age))
+                    ? Age.parseOrForever(name.group(2)).map(age -> new AgeFile(PartFile.ms(name.group(1)), age))
                     : Optional.empty();
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
     }
 
-    /** A file that replaces the present one, also if the clock is behind. */
-    static AgeFile after(Optional<AgeFile> present, ArchiveAge age, long nowMs) {
+    /** A file that replaces the present one, also if the clock is behind. Release 0.6.0 would ignore a file with a newer unit. */
+    static AgeFile after(Optional<AgeFile> present, Age age, long nowMs) {
         long earliestMs = present.map(file -> file.sinceMs + 1_000).orElse(0L);
-        return new AgeFile(Math.max(earliestMs, nowMs / 1_000 * 1_000), age);
+        return new AgeFile(Math.max(earliestMs, nowMs / 1_000 * 1_000), age.withoutWeeksAndMonths());
     }
 
     String fileName() {
@@ -55,6 +56,11 @@ record AgeFile(long sinceMs, ArchiveAge age) {
 
     /** A line for the operator. */
     String describe(Path archive) {
-        return archive + " keeps its entries " + age.duration();
+        return archive + " keeps its entries " + duration();
+    }
+
+    /** Like {@code for 7 years}. */
+    String duration() {
+        return (age.isForever() ? "" : "for ") + age.inWords();
     }
 }

@@ -1,6 +1,7 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Records;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ public record Archives(Backups reports) {
      * @param keep the archive's age from now on; empty to leave the age as it is
      * @return the lines for the operator
      */
-    public List<String> save(BackupSource node, Path directory, boolean acceptsGaps, Optional<ArchiveAge> keep)
+    public List<String> save(BackupSource node, Path directory, boolean acceptsGaps, Optional<Age> keep)
             throws IOException {
         reports.reached().accept("the archive is valid, and the next backup continues it");
         try (ArchiveWriter writer = new ArchiveWriter(directory)) {
@@ -59,16 +60,15 @@ public record Archives(Backups reports) {
         }
     }
 
-    private AgeFile changeAge(ArchiveWriter writer, Path directory, ArchiveAge age) throws IOException {
+    private AgeFile changeAge(ArchiveWriter writer, Path directory, Age age) throws IOException {
         Optional<AgeFile> present = AgeFile.of(directory);
         if (present.isPresent() && present.get().age().ms() == age.ms()) {
             return present.get();
         }
         AgeFile changed = AgeFile.after(present, age, System.currentTimeMillis());
         writer.keep(changed);
-        present.ifPresent(earlier -> reports.notes()
-                .accept("Until now, " + directory + " kept its entries "
-                        + earlier.age().duration()));
+        present.ifPresent(earlier ->
+                reports.notes().accept("Until now, " + directory + " kept its entries " + earlier.duration()));
         return changed;
     }
 

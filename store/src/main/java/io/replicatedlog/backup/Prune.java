@@ -1,6 +1,6 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param keep parts with a younger entry stay; not {@code forever}
  * @param nowMs in milliseconds since 1970
  */
-public record Prune(Path directory, ArchiveAge keep, long nowMs, boolean isDryRun) {
+public record Prune(Path directory, Age keep, long nowMs, boolean isDryRun) {
 
     /** Decides about a deletion. */
     @FunctionalInterface
@@ -64,7 +64,7 @@ public record Prune(Path directory, ArchiveAge keep, long nowMs, boolean isDryRu
     }
 
     private String meaning() {
-        return "--keep " + keep.text() + " means " + Ages.inWords(keep.text());
+        return "--keep " + keep.text() + " means " + keep.inWords();
     }
 
     private static String oldest(List<PartFile> kept) {

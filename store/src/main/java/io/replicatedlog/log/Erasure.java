@@ -34,7 +34,8 @@ public record Erasure(String streams, long before) {
 
     /** Returns whether a text is a name, or a prefix that is not empty. */
     public static boolean isSelection(String streams) {
-        return !"*".equals(streams) && StreamName.isPattern(streams);
+        StreamPattern pattern = StreamPattern.of(streams);
+        return pattern.isValid() && !pattern.start().isEmpty();
     }
 
     /**
@@ -85,9 +86,9 @@ public record Erasure(String streams, long before) {
         return streams.isEmpty();
     }
 
-    /** Empty unless the selection ends with {@code *}. */
-    public Optional<String> prefix() {
-        return streams.endsWith("*") ? Optional.of(streams.substring(0, streams.length() - 1)) : Optional.empty();
+    /** The selected streams; the empty name for an erasure of one entry. */
+    public StreamPattern pattern() {
+        return StreamPattern.of(streams);
     }
 
     /**
@@ -99,7 +100,6 @@ public record Erasure(String streams, long before) {
         if (isOfOneEntry()) {
             return offset == before - 1;
         }
-        return offset < before
-                && prefix().map(prefix -> StreamName.isCovered(stream, prefix)).orElse(streams.equals(stream));
+        return offset < before && pattern().covers(stream);
     }
 }

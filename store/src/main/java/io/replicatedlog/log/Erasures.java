@@ -15,8 +15,11 @@ import java.util.stream.Stream;
  */
 public final class Erasures {
 
-    /** By selection, as in {@link Erasure#streams}, the erasure that reaches furthest. */
-    private final Map<String, Erasure> byStreams = new ConcurrentHashMap<>();
+    /** By the name of a stream, the erasure that reaches furthest. */
+    private final Map<String, Erasure> byName = new ConcurrentHashMap<>();
+
+    /** The same by a prefix, without its asterisk. */
+    private final Map<String, Erasure> byPrefix = new ConcurrentHashMap<>();
 
     private final Set<Integer> prefixLengths = new CopyOnWriteArraySet<>();
     private final Set<Long> offsets = ConcurrentHashMap.newKeySet();
@@ -36,33 +39,37 @@ public final class Erasures {
         if (erasure.isOfOneEntry()) {
             offsets.add(erasure.before() - 1);
         } else {
-            byStreams.merge(
-                    erasure.streams(), erasure, BinaryOperator.maxBy(Comparator.comparingLong(Erasure::before)));
-            erasure.prefix().ifPresent(prefix -> prefixLengths.add(prefix.length()));
+            StreamPattern pattern = erasure.pattern();
+            (pattern.isPrefix() ? byPrefix : byName)
+                    .merge(pattern.start(), erasure, BinaryOperator.maxBy(Comparator.comparingLong(Erasure::before)));
+            if (pattern.isPrefix()) {
+                prefixLengths.add(pattern.start().length());
+            }
         }
         before = Math.max(before, erasure.before());
     }
 
     /** The erasures, without those that another one includes. */
     public Stream<Erasure> all() {
-        return Stream.concat(byStreams.values().stream(), offsets.stream().map(Erasure::ofEntry));
+        return Stream.concat(
+                Stream.concat(byName.values().stream(), byPrefix.values().stream()),
+                offsets.stream().map(Erasure::ofEntry));
     }
 
     /** As {@link Erasure#selects}, for any of the erasures. */
     public boolean select(long offset, String stream) {
-        if (offsets.contains(offset) || selects(stream, offset, stream)) {
+        if (offsets.contains(offset) || selects(byName.get(stream), offset, stream)) {
             return true;
         }
         for (int length : prefixLengths) {
-            if (length <= stream.length() && selects(stream.substring(0, length) + '*', offset, stream)) {
+            if (length <= stream.length() && selects(byPrefix.get(stream.substring(0, length)), offset, stream)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean selects(String selection, long offset, String stream) {
-        Erasure erasure = byStreams.get(selection);
+    private static boolean selects(Erasure erasure, long offset, String stream) {
         return erasure != null && erasure.selects(offset, stream);
     }
 

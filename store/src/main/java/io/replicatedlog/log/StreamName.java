@@ -39,29 +39,8 @@ public final class StreamName {
         return text.startsWith(OF_CONSUMERS.get(0)) || text.startsWith(OF_CONSUMERS.get(1));
     }
 
-    /** The prefix of a role or an erasure covers the streams of consumers only if it starts as they do. */
-    public static boolean isCovered(String name, String prefix) {
-        return name.startsWith(prefix) && isOfConsumer(name) == isOfConsumer(prefix);
-    }
-
-    /** Returns whether a role can have this text: a name, or a prefix with {@code *} at its end. */
+    /** Returns whether a text is a valid {@link StreamPattern}. */
     public static boolean isPattern(String text) {
-        return text.endsWith("*") ? isPrefix(text.substring(0, text.length() - 1)) : isValid(text);
-    }
-
-    /**
-     * Returns whether a {@linkplain #isPattern pattern} covers all streams of another one, or a stream.
-     *
-     * @param inner empty for an entry without a stream, which no pattern covers
-     */
-    public static boolean includes(String outer, String inner) {
-        return outer.endsWith("*")
-                ? !inner.isEmpty() && isCovered(inner, outer.substring(0, outer.length() - 1))
-                : outer.equals(inner);
-    }
-
-    /** Returns whether some stream is covered by both patterns. */
-    public static boolean overlap(String one, String other) {
-        return includes(one, other) || includes(other, one);
+        return StreamPattern.of(text).isValid();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.RecordFormat;
@@ -387,7 +388,7 @@ class ArchiveTest {
         long start = parts.get(2).from();
         String rest = "--keep 7m means 7 minutes. The entries from offset " + start + " on stay; the oldest one is of "
                 + Instant.ofEpochMilli(start * DAY_MS);
-        ArchiveAge age = ArchiveAge.parse("7m").orElseThrow();
+        Age age = Age.of("7m");
         long nowMs = (start + 1) * DAY_MS;
 
         tasks.prune(new Prune(archive, age, nowMs, true), question -> false);
@@ -423,7 +424,7 @@ class ArchiveTest {
         assertThat(Archive.open(whole).parts()).hasSize(1);
 
         tasks.copy(new ArchiveCopy(whole, ALL, copy));
-        tasks.prune(new Prune(copy, ArchiveAge.parse("14d").orElseThrow(), 27 * DAY_MS, false), question -> true);
+        tasks.prune(new Prune(copy, Age.of("14d"), 27 * DAY_MS, false), question -> true);
 
         tasks.check(copy);
         assertThat(Archive.open(copy).parts()).hasSize(5).allMatch(part -> part.end() == part.from() + 3);
@@ -481,7 +482,7 @@ class ArchiveTest {
     }
 
     private Prune before(long keptMs, boolean isDryRun) {
-        return new Prune(archive, ArchiveAge.parse("0s").orElseThrow(), keptMs, isDryRun);
+        return new Prune(archive, Age.of("0s"), keptMs, isDryRun);
     }
 
     private static Entry erasure(long offset, long epoch, Erasure erasure) {
@@ -545,5 +546,12 @@ class ArchiveTest {
             all.append(Files.readString(file, ISO_8859_1));
         }
         return all.toString();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6mo, 184d", "2w, 14d", "7y, 7y", "forever, forever"})
+    void shouldStoreAnAgeInAUnitThatEarlierReleasesRead(String given, String stored) {
+        assertThat(AgeFile.after(Optional.empty(), Age.ofOrForever(given), 0).fileName())
+                .endsWith("-" + stored + ".keep");
     }
 }

@@ -16,9 +16,10 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogException;
 import io.replicatedlog.client.RefusedException;
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -179,10 +180,9 @@ final class Erase implements Callable<Integer> {
 
         @Override
         public OffsetDateTime convert(String text) {
-            if (Ages.isInMinutes(text.strip())) {
-                throw new TypeConversionException(
-                        "m means minutes, and an erasure cannot be undone; give days, hours or seconds");
-            }
+            Age.parse(text.strip()).flatMap(Age::ambiguity).ifPresent(advice -> {
+                throw new TypeConversionException(advice);
+            });
             return Moments.of(shell).parse(text);
         }
     }
@@ -207,7 +207,7 @@ final class Erase implements Callable<Integer> {
         if (offset != null) {
             return "the message at offset " + offset;
         }
-        return "the messages of " + (streams.endsWith("*") ? "all streams " : "the stream ") + streams
+        return "the messages of " + (StreamPattern.of(streams).isPrefix() ? "all streams " : "the stream ") + streams
                 + (until == null ? "" : " from before " + until.toInstant());
     }
 

@@ -6,8 +6,9 @@ import io.replicatedlog.cli.setup.TokenKey;
 import io.replicatedlog.cli.setup.TokenText;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -180,7 +181,7 @@ final class IssueToken implements Callable<Integer> {
 
     /** @param start precedes the text in the name of its stream */
     private String pattern(String option, String start, String text) {
-        if (!StreamName.isPattern(text) || !StreamName.isPattern(start + text)) {
+        if (!StreamPattern.of(text).isValid() || !StreamPattern.of(start + text).isValid()) {
             throw misuse("Invalid " + option + " '" + text
                     + "': expected a name, or a prefix with * at its end; a stream's name has " + StreamName.ALLOWED);
         }
@@ -188,10 +189,12 @@ final class IssueToken implements Callable<Integer> {
     }
 
     private Instant end() {
-        Duration time = Ages.parse(lifetime)
-                .filter(any -> lifetime.matches("[1-9]\\d{0,4}."))
-                .orElseThrow(() -> misuse(
-                        "--valid must be a number from 1 to 99999 with s, m, h or d, like 90d, or years like 2y"));
+        Duration time = Age.parse(lifetime)
+                .filter(any -> lifetime.matches("[1-9]\\d{0,4}[a-z]+"))
+                .map(Age::duration)
+                .orElseThrow(
+                        () -> misuse(
+                                "--valid must be a number from 1 to 99999 with s, m, h or d, like 90d, or an age like 2w, 6mo or 2y"));
         return Instant.now().plus(time).truncatedTo(ChronoUnit.SECONDS);
     }
 

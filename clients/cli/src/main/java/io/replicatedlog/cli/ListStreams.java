@@ -7,6 +7,7 @@ import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.StreamInfo;
+import io.replicatedlog.log.StreamPattern;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -56,7 +57,7 @@ final class ListStreams implements Callable<Integer> {
     }
 
     private List<StreamInfo> page(LogClient log, String after) {
-        return log.streams(prefix.replaceFirst("\\*$", ""), after, PAGE_STREAMS)
+        return log.streams(StreamPattern.of(prefix).start(), after, PAGE_STREAMS)
                 .toCompletableFuture()
                 .join();
     }

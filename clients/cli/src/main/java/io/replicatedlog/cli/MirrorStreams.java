@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.Work;
@@ -63,7 +64,7 @@ final class MirrorStreams extends DatabaseCommand {
 
     @Override
     BiFunction<LogClient, Database, Work> work(Schema schema) {
-        if (!StreamName.isPattern(streams)) {
+        if (!StreamPattern.of(streams).isValid()) {
             throw connection.misuse(
                     "STREAM must be a name, or a prefix with * behind it; a name has " + StreamName.ALLOWED);
         }

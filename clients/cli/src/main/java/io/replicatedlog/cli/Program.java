@@ -1,10 +1,12 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.FileNames;
+import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.log.Age;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -110,6 +112,7 @@ final class Program {
         program.setExpandAtFiles(false)
                 .registerConverter(
                         OffsetDateTime.class, text -> Moments.of(shell).parse(text))
+                .registerConverter(Age.class, new AgeOption())
                 .registerConverter(Path.class, FileNames::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((wrong, given) -> misused(shell, wrong))

@@ -1,25 +1,19 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.backup.ArchiveAge;
 import io.replicatedlog.backup.Prune;
-import io.replicatedlog.cli.calls.Age;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.log.Age;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 @Command(name = "prune", description = "Delete the oldest parts of an archive.")
 final class PruneArchive implements Callable<Integer> {
 
     private final Shell shell;
-
-    @Spec
-    CommandSpec command;
 
     @Parameters(paramLabel = "ARCHIVE", description = "A directory with all parts of an archive.")
     Path directory;
@@ -28,8 +22,8 @@ final class PruneArchive implements Callable<Integer> {
             names = "--keep",
             required = true,
             paramLabel = "AGE",
-            description = "Keep each part that has a younger entry, like 7y. The unit m means minutes.")
-    String keep;
+            description = "Keep each part that has a younger entry, like 6mo or 7y.")
+    Age keep;
 
     @Option(names = "--dry-run", description = "Only say what would be deleted.")
     boolean isDryRun;
@@ -45,11 +39,10 @@ final class PruneArchive implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        ArchiveAge age = new ArchiveAge(
-                keep, Age.of("--keep", keep, command.commandLine()).toMillis());
+
         shell.archives(shell::print)
                 .prune(
-                        new Prune(directory, age, System.currentTimeMillis(), isDryRun),
+                        new Prune(directory, keep, System.currentTimeMillis(), isDryRun),
                         question -> isConfirmed || shell.confirms(() -> question));
         return 0;
     }

@@ -1,9 +1,9 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.cli.calls.Age;
+import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
@@ -26,9 +26,10 @@ final class RelayOutbox extends DatabaseCommand {
 
     @Option(
             names = "--keep",
+            converter = AgeOption.ToKeep.class,
             paramLabel = "AGE",
             description = "How long a sent row stays, for a restore of the log. Default: 7d.")
-    String keep = "7d";
+    Age keep = Age.of("7d");
 
     @Option(
             names = "--resend",
@@ -58,14 +59,12 @@ final class RelayOutbox extends DatabaseCommand {
         if (name.isEmpty() || !StreamName.isValid(Relay.RECEIPTS + name)) {
             throw connection.misuse("NAME must have 1 to 193 of the characters A-Z a-z 0-9 - _ . ~ :");
         }
-        if (Ages.isInMinutes(keep)) {
-            throw connection.misuse("m means minutes, and a restore would then lack the sent rows; give hours or days");
-        }
+
         isOnce |= movesPin; // so that the option stays out of a supervisor's command, which a copy would inherit
         Relay.Pin pin = pins ? Relay.Pin.SET_IF_MISSING : Relay.Pin.LEAVE;
         Relay.Settings settings = new Relay.Settings(
                 name,
-                Age.of("--keep", keep, connection),
+                keep.duration(),
                 resend == null ? OptionalLong.empty() : OptionalLong.of(resend),
                 movesPin ? Relay.Pin.MOVE : pin);
         return (log, database) -> new Relay(log, database, schema, settings, shell::note);

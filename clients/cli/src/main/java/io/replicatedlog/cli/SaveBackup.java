@@ -1,20 +1,18 @@
 package io.replicatedlog.cli;
 
 import io.replicatedlog.backup.Archive;
-import io.replicatedlog.backup.ArchiveAge;
 import io.replicatedlog.backup.ArchiveException;
 import io.replicatedlog.backup.BackupSource;
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.cli.calls.AdminCalls;
-import io.replicatedlog.cli.calls.Age;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.ReadLevel;
+import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +49,7 @@ final class SaveBackup implements Callable<Integer> {
     boolean isFollowing;
 
     @Option(names = "--every", paramLabel = "AGE", description = "The pause of --follow, like 10s or 1h. Default: 5m.")
-    String every = "5m";
+    Age every = Age.of("5m");
 
     @Option(
             names = "--accept-gap",
@@ -60,9 +58,10 @@ final class SaveBackup implements Callable<Integer> {
 
     @Option(
             names = "--keep",
+            converter = AgeOption.ToKeepOrForever.class,
             paramLabel = "AGE",
             description = "The archive remembers this age, like 7y or forever, and prune refuses a shorter one.")
-    String keep;
+    Age keep;
 
     SaveBackup(Shell shell) {
         this.shell = shell;
@@ -70,12 +69,12 @@ final class SaveBackup implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Duration pause = Age.of("--every", every, connection);
+
         if (Archive.isMeant(file)) {
             shell.ending().reached("no entry was saved");
-            extend(isGapAccepted, Optional.ofNullable(keep).map(this::age)).forEach(shell::print);
+            extend(isGapAccepted, Optional.ofNullable(keep)).forEach(shell::print);
             while (isFollowing) {
-                Thread.sleep(Math.max(pause.toMillis(), MIN_PAUSE_MS));
+                Thread.sleep(Math.max(every.ms(), MIN_PAUSE_MS));
                 extendAgain();
             }
         } else if (isFollowing || isGapAccepted) {
@@ -89,15 +88,7 @@ final class SaveBackup implements Callable<Integer> {
         return 0;
     }
 
-    private ArchiveAge age(String text) {
-        if (Ages.isInMinutes(text)) {
-            throw connection.misuse("m means minutes, and prune would then delete younger entries; give days or years");
-        }
-        return ArchiveAge.parse(text)
-                .orElseThrow(() -> connection.misuse("--keep must be forever, or a number and a unit, like 90d or 7y"));
-    }
-
-    private List<String> extend(boolean acceptsGaps, Optional<ArchiveAge> age) throws IOException {
+    private List<String> extend(boolean acceptsGaps, Optional<Age> age) throws IOException {
         return shell.archives(shell::print).save(source(), FileNames.path(file), acceptsGaps, age);
     }
 

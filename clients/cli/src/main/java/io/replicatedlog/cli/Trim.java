@@ -3,12 +3,12 @@ package io.replicatedlog.cli;
 import io.replicatedlog.backup.ArchiveException;
 import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.AdminCalls;
-import io.replicatedlog.cli.calls.Age;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.NodeStates;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.JsonLine;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.log.Age;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class Trim implements Callable<Integer> {
     Path archive;
 
     @Option(names = "--keep", paramLabel = "AGE", description = "With --archived: keep younger entries, like 30d.")
-    String keep;
+    Age keep;
 
     @Option(names = "--dry-run", description = "Only say what would be deleted.")
     boolean isDryRun;
@@ -178,8 +178,8 @@ final class Trim implements Callable<Integer> {
     }
 
     private long archivedBefore(AdminCalls calls, JsonObject state) throws IOException, InterruptedException {
-        long keptMs = System.currentTimeMillis()
-                - Age.toKeep(keep, connection, shell::note).toMillis();
+        keep.warning("--keep").ifPresent(shell::note);
+        long keptMs = System.currentTimeMillis() - keep.ms();
         String log = state.getString("logId", "");
         long before;
         try {

@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.audit;
 
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.util.List;
 
 /**
@@ -17,13 +18,19 @@ public record ChosenStreams(List<String> patterns) {
 
     /** @throws IllegalArgumentException if a pattern is invalid, or there are too many */
     public static ChosenStreams of(List<String> given) {
-        List<String> all = given.stream().map(String::strip).distinct().sorted().toList();
-        if (all.size() > MAX_PATTERNS || !all.stream().allMatch(StreamName::isPattern)) {
+        List<StreamPattern> all = given.stream()
+                .map(String::strip)
+                .distinct()
+                .sorted()
+                .map(StreamPattern::of)
+                .toList();
+        if (all.size() > MAX_PATTERNS || !all.stream().allMatch(StreamPattern::isValid)) {
             throw new IllegalArgumentException("--streams must have up to " + MAX_PATTERNS
                     + " names, or prefixes with * at their end, comma-separated; a name has " + StreamName.ALLOWED);
         }
         return new ChosenStreams(all.stream()
-                .filter(one -> all.stream().noneMatch(other -> !other.equals(one) && StreamName.includes(other, one)))
+                .filter(one -> all.stream().noneMatch(other -> !other.equals(one) && other.includes(one)))
+                .map(StreamPattern::toString)
                 .toList());
     }
 
@@ -34,7 +41,7 @@ public record ChosenStreams(List<String> patterns) {
     /** @param streams a name, or a prefix with {@code *} */
     public boolean includes(String streams) {
         for (String pattern : patterns) {
-            if (StreamName.includes(pattern, streams)) {
+            if (StreamPattern.of(pattern).includes(StreamPattern.of(streams))) {
                 return true;
             }
         }
@@ -46,8 +53,7 @@ public record ChosenStreams(List<String> patterns) {
         return includes(leaf.stream())
                 || leaf.selection()
                         .filter(erasure -> erasure.isOfOneEntry()
-                                || patterns.stream()
-                                        .anyMatch(pattern -> StreamName.overlap(pattern, erasure.streams())))
+                                || patterns.stream().map(StreamPattern::of).anyMatch(erasure.pattern()::overlaps))
                         .isPresent();
     }
 

@@ -1,6 +1,7 @@
 package io.replicatedlog.cli.audit;
 
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.StreamPattern;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;
@@ -25,7 +26,10 @@ final class ErasureIndex {
     void add(Leaf erasure) {
         erasure.selection().filter(selection -> ceiling(selection).isEmpty()).ifPresent(selection -> {
             first.put(selection, new Found(erasure.offset(), erasure.timestamp()));
-            selection.prefix().ifPresent(prefix -> prefixLengths.set(prefix.length()));
+            StreamPattern pattern = selection.pattern();
+            if (pattern.isPrefix()) {
+                prefixLengths.set(pattern.start().length());
+            }
         });
     }
 
@@ -46,7 +50,8 @@ final class ErasureIndex {
         String stream = entry.stream();
         Stream<String> prefixes = prefixLengths.stream()
                 .takeWhile(length -> length <= stream.length())
-                .mapToObj(length -> stream.substring(0, length) + '*');
+                .mapToObj(length ->
+                        StreamPattern.ofPrefix(stream.substring(0, length)).toString());
         return Stream.concat(Stream.of("", stream), prefixes)
                 .map(streams -> new Erasure(streams, entry.offset() + 1))
                 .filter(least -> least.selects(entry.offset(), stream))

@@ -1,6 +1,5 @@
 package io.replicatedlog.cli.calls;
 
-import io.replicatedlog.log.Ages;
 import java.time.Duration;
 import java.util.function.Consumer;
 import picocli.CommandLine;
@@ -17,14 +16,15 @@ public final class Age {
 
     /** For a {@code --keep} that must accept minutes, as earlier releases did. Says so, because a person might mean months. */
     public static Duration toKeep(String value, Connection connection, Consumer<String> notes) {
-        if (Ages.isInMinutes(value)) {
-            notes.accept("--keep " + value + " means " + Ages.inWords(value) + ". For months, give days");
-        }
+        io.replicatedlog.log.Age.parse(value)
+                .flatMap(age -> age.warning("--keep"))
+                .ifPresent(notes);
         return of("--keep", value, connection);
     }
 
     public static Duration of(String option, String value, CommandLine command) {
-        return Ages.parse(value)
+        return io.replicatedlog.log.Age.parse(value)
+                .map(age -> age.duration())
                 .orElseThrow(() -> new ParameterException(
                         command, option + " must be a number and a unit, like 90d, 12h, 30m, 10s or 7y"));
     }

@@ -8,7 +8,7 @@ import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.log.Erasure;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -102,7 +102,7 @@ final class ChosenPages implements LeafPages {
 
     /** The entries of one name or prefix. */
     private final class Reader {
-        private final String pattern;
+        private final StreamPattern pattern;
         private final Feed feed;
         private final Deque<FeedEvent.Entry> held = new ArrayDeque<>();
 
@@ -112,7 +112,7 @@ final class ChosenPages implements LeafPages {
         private CompletableFuture<FeedPage> fetched;
 
         Reader(String pattern) {
-            this.pattern = pattern;
+            this.pattern = StreamPattern.of(pattern);
             this.feed = source.log().feed(pattern).withErased();
         }
 
@@ -141,7 +141,7 @@ final class ChosenPages implements LeafPages {
                     throw new CommandFailure("The node no longer shows entry " + heldEnd);
                 }
                 page.entries().stream()
-                        .filter(entry -> StreamName.includes(pattern, entry.stream()))
+                        .filter(entry -> pattern.covers(entry.stream()))
                         .forEach(held::add);
                 fetch(page.next().offset(), PageSizes.limitAfter(page));
             }

@@ -4,16 +4,18 @@ import io.replicatedlog.backup.Archive;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.search.EntryFilter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Shows the entries of a backup as a node would: by stream, time and filter, and without erased messages. Not thread-safe. */
 public final class ArchivedEntries {
 
-    private final Optional<String> streams;
+    private final Optional<StreamPattern> streams;
     private final Archive.Selection selection;
     private final EntryFilter filter;
     private final Consumer<Entry> receiver;
@@ -22,7 +24,7 @@ public final class ArchivedEntries {
     /** @param streams a name, or a prefix and {@code *}; empty for the whole log */
     public ArchivedEntries(
             Optional<String> streams, Archive.Selection selection, EntryFilter filter, Consumer<Entry> receiver) {
-        this.streams = streams;
+        this.streams = streams.map(StreamPattern::of);
         this.selection = selection;
         this.filter = filter;
         this.receiver = receiver;
@@ -50,7 +52,8 @@ public final class ArchivedEntries {
             long timestamp = records.timestampAt(offset);
             if (timestamp < selection.sinceMs()
                     || timestamp >= selection.untilMs()
-                    || streams.isPresent() && !matches(streams.get(), records.streamAt(offset))) {
+                    || streams.isPresent()
+                            && !streams.get().matches(Objects.requireNonNullElse(records.streamAt(offset), ""))) {
                 continue;
             }
             if ((streams.isPresent() || filter.isSearch()) && records.isErasedAt(offset)) {
@@ -59,14 +62,6 @@ public final class ArchivedEntries {
                 receiver.accept(records.entryAt(offset));
             }
         }
-    }
-
-    /** @param stream {@code null} for none */
-    private static boolean matches(String pattern, String stream) {
-        return stream != null
-                && (pattern.endsWith("*")
-                        ? stream.regionMatches(0, pattern, 0, pattern.length() - 1)
-                        : stream.equals(pattern));
     }
 
     /** Returns whether erased entries were left out. */

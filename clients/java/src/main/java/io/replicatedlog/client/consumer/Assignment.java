@@ -1,5 +1,6 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.util.regex.Pattern;
 
 /**
@@ -13,15 +14,11 @@ record Assignment(String name, String streams) {
     private static final String FAILED = "failed:";
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_.~:-]{1,191}");
-    private static final Pattern STREAM = Pattern.compile("(?!\\.{1,2}$)[A-Za-z0-9_.~:-]{1,200}");
-    private static final Pattern PREFIX = Pattern.compile("[A-Za-z0-9_.~:-]{0,200}\\*");
 
     /** @throws IllegalArgumentException if the name or the streams are invalid */
     Assignment {
         positionStream(name);
-        if (!isSelection(streams)) {
-            requireStream(streams);
-        }
+        NameOrPrefix.require(streams);
         if (streams.equals(POSITIONS + name) || streams.equals(FAILED + name)) {
             throw new IllegalArgumentException("Consumer " + name + " cannot read its own stream " + streams);
         }
@@ -37,20 +34,16 @@ record Assignment(String name, String streams) {
     }
 
     static boolean isSelection(String streams) {
-        return isStream(streams) || PREFIX.matcher(streams).matches();
+        return NameOrPrefix.of(streams).isValid();
     }
 
     static boolean isStream(String stream) {
-        return STREAM.matcher(stream).matches();
+        return NameOrPrefix.isName(stream);
     }
 
     /** @throws IllegalArgumentException if the log does not accept the name of a stream */
     static void requireStream(String stream) {
-        if (!isStream(stream)) {
-            throw new IllegalArgumentException("Invalid name of a stream \"" + stream
-                    + "\": expected 1 to 200 of the characters A-Z a-z 0-9 - _ . ~ :, but not . or .."
-                    + (stream.contains("*") ? "; only a prefix has a *, as its last character" : ""));
-        }
+        NameOrPrefix.requireName(stream);
     }
 
     String positionStream() {
@@ -63,10 +56,7 @@ record Assignment(String name, String streams) {
 
     /** Returns whether the handler receives the entries of a stream. */
     boolean reads(String stream) {
-        boolean isSelected = streams.endsWith("*")
-                ? stream.startsWith(streams.substring(0, streams.length() - 1))
-                : stream.equals(streams);
-        return isSelected && !skips(stream);
+        return NameOrPrefix.of(streams).matches(stream) && !skips(stream);
     }
 
     /** Returns whether the consumer ignores a stream of its feed. Otherwise each position would cause another one. */

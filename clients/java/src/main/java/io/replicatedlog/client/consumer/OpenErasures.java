@@ -1,6 +1,7 @@
 package io.replicatedlog.client.consumer;
 
 import io.replicatedlog.client.consumer.Attempt.State;
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonValue;
@@ -36,11 +37,8 @@ final class OpenErasures {
         if (json.get("offset") instanceof JsonNumber one) {
             return entry -> entry.offset() == one.longValue();
         }
-        String streams = json.getString("streams", "*");
-        String prefix = streams.replace("*", "");
-        return entry -> streams.endsWith("*")
-                ? entry.stream().startsWith(prefix)
-                : entry.stream().equals(streams);
+        NameOrPrefix streams = NameOrPrefix.of(json.getString("streams", "*"));
+        return entry -> streams.matches(entry.stream());
     }
 
     boolean allow(Attempt attempt) {

@@ -8,7 +8,7 @@ import io.replicatedlog.client.FeedEvent.Entry;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.log.Erasure;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Portions;
@@ -121,7 +121,7 @@ final class Copying {
     /** As a consumer, a mirror gets the streams of consumers only if it asks for them, and never its own. */
     private boolean isWanted(Entry entry) {
         return entry.erasure()
-                || StreamName.includes(settings.streams(), entry.stream())
+                || StreamPattern.of(settings.streams()).covers(entry.stream())
                         && !entry.stream().equals(Report.POSITIONS + settings.consumer());
     }
 

@@ -139,7 +139,7 @@ final class MirrorTable {
     long erase(State from, long until, Erasure erasure, int most) throws SQLException {
         RowSecurity.check(database, schema); // unlike an insert, a delete would succeed
         lastEntry.stored(from.next());
-        String lowest = erasure.prefix().orElse(erasure.streams());
+        String lowest = erasure.pattern().start();
         return database.one(
                 schema.sql("""
                         WITH chosen AS (SELECT ARRAY(
@@ -151,7 +151,7 @@ final class MirrorTable {
                         SELECT coalesce((SELECT cardinality(offsets) FROM moved), -1)""".formatted(lastEntry.assignment(), IS_UNMOVED)),
                 row -> row.getLong(1),
                 lowest,
-                erasure.prefix().isPresent() || erasure.isOfOneEntry() ? lowest + HIGHEST : lowest,
+                erasure.pattern().isPrefix() || erasure.isOfOneEntry() ? lowest + HIGHEST : lowest,
                 erasure.isOfOneEntry() ? erasure.before() - 1 : 0,
                 erasure.before(),
                 most,

@@ -7,6 +7,7 @@ import io.replicatedlog.client.Feed;
 import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
@@ -127,14 +128,15 @@ public final class Rebuild {
                 start);
         if (trimmed == Trimmed.KEEP) {
             // A row of another stream would stay for ever, because its erasures no longer arrive.
-            String lowest = settings.streams().replace("*", "");
+            StreamPattern streams = StreamPattern.of(settings.streams());
+            String lowest = streams.start();
             database.update(
                     schema.sql(
                             "INSERT INTO pg_temp.rebuilt SELECT " + MirrorTable.COLUMNS
                                     + " FROM ${table} WHERE log_offset < ? AND stream BETWEEN ? AND ? AND (stream ^@ ANY (?::text[])) = ?"),
                     start,
                     lowest,
-                    settings.streams().replace("*", MirrorTable.HIGHEST),
+                    streams.isPrefix() ? lowest + MirrorTable.HIGHEST : lowest,
                     StreamName.OF_CONSUMERS.toArray(String[]::new),
                     StreamName.isOfConsumer(lowest));
         }

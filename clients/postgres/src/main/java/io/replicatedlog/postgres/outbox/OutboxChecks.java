@@ -1,7 +1,7 @@
 package io.replicatedlog.postgres.outbox;
 
-import io.replicatedlog.log.Ages;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.Age;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.RowSecurity;
@@ -90,9 +90,9 @@ final class OutboxChecks {
                 .asJsonArray()
                 .getValuesAs(JsonString::getString)) {
             String[] streamsAndAge = rule.split("=", 2);
-            if (StreamName.includes(streamsAndAge[0], receipts)
-                    && Ages.parse(streamsAndAge[1])
-                            .filter(age -> age.compareTo(keep) < 0)
+            if (StreamPattern.of(streamsAndAge[0]).covers(receipts)
+                    && Age.parse(streamsAndAge[1])
+                            .filter(age -> age.duration().compareTo(keep) < 0)
                             .isPresent()) {
                 warnings.accept(
                         "The log's rule of expiry " + rule + " erases the receipts in " + receipts

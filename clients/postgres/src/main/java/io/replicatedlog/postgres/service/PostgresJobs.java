@@ -3,8 +3,9 @@ package io.replicatedlog.postgres.service;
 import io.replicatedlog.client.service.ClientSettings;
 import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.client.service.TableJob;
-import io.replicatedlog.log.Ages;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.mirror.Mirror;
 import io.replicatedlog.postgres.outbox.Relay;
@@ -85,15 +86,13 @@ public final class PostgresJobs implements TableJob.Source {
     }
 
     private static String streams(String text) {
-        if (!StreamName.isPattern(text)) {
+        if (!StreamPattern.of(text).isValid()) {
             throw new IllegalArgumentException("Expected a stream, or a prefix with * behind it");
         }
         return text;
     }
 
     private static Duration age(String text) {
-        return Ages.parse(text)
-                .filter(any -> !Ages.isInMinutes(text))
-                .orElseThrow(() -> new IllegalArgumentException("Expected hours or days, like 12h or 7d"));
+        return Age.of(text).unambiguous().duration();
     }
 }

@@ -1,0 +1,2 @@
+/** The names and prefixes of streams. Not exported: any release may change this package. */
+package io.replicatedlog.client.internal.streams;
