@@ -74,7 +74,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("threads", List.of("time"));
         DEPENDENCIES.put("runtime", List.of("log"));
         DEPENDENCIES.put("tls", List.of("calls", "settings"));
-        DEPENDENCIES.put("rules", List.of("identity", "settings", "time"));
+        DEPENDENCIES.put("rules", List.of("identity", "log", "settings", "time"));
         DEPENDENCIES.put("access", List.of("rules", "runtime", "log", "settings", "time"));
         DEPENDENCIES.put("reading", List.of("search", "runtime", "log", "threads", "time"));
         DEPENDENCIES.put("streams", List.of("search", "reading", "log", "threads", "time"));

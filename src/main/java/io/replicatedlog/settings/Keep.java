@@ -25,7 +25,7 @@ public final class Keep {
                 .orElseThrow(
                         () -> new ConfigurationException(PROPERTY, text, "forever, or an age such as 90d, 6mo or 7y"));
         age.ambiguity().ifPresent(why -> {
-            throw new ConfigurationException(PROPERTY, text, "another unit, because " + why);
+            throw new ConfigurationException(PROPERTY, text, "forever, or an age in another unit, because " + why);
         });
         return age;
     }

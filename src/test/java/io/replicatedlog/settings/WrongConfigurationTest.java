@@ -33,8 +33,8 @@ class WrongConfigurationTest {
             replicatedlog.subject-roles       | a a=admin =log-admin       | SUBJECT=ROLE
             replicatedlog.subject-roles       | a=log-consumer a=log-reader:*x | SUBJECT=ROLE
             replicatedlog.revoked-file        | revoked.txt                | CLIENT_AUTHENTICATION=jwt
-            replicatedlog.expire              | *=1d mail-* a=0d a=1w a=90 | PREFIX*=AGE
-            replicatedlog.keep                | 90 0d 1w always -1d 7M 6m  | forever, or an age
+            replicatedlog.expire              | *=1d mail-* a=0d a=0w a=90 | PREFIX*=AGE
+            replicatedlog.keep                | 90 0d 0w always -1d 7M 6m  | forever, or an age
             replicatedlog.create-log          | no off FALSE 0             | true or false
             replicatedlog.storage             | disk MEMORY                | file or memory
             replicatedlog.ingest-invalid      | KEEP true                  | refuse or keep
