@@ -150,7 +150,8 @@ final class Program {
         }
         // A database's URL without its option may have a password.
         shell.complain(cause.replaceAll("(postgres(ql)?://)(?!user@host)[^']*", "$1..."));
-        shell.toErrors(wrong.getCommandLine().getUsageMessage());
+        shell.note(
+                "For the usage, run: " + wrong.getCommandLine().getCommandSpec().qualifiedName() + " --help");
         return MISUSED;
     }
 

@@ -91,7 +91,7 @@ class AuditTest {
     void shouldShowTheUsageForAWrongCommandLine(String line) {
         Result result = run(line);
 
-        assertThat(result.err()).contains("Usage: replicated-log audit");
+        assertThat(result.err()).containsPattern("run: replicated-log audit.* --help");
         assertThat(result.status()).isEqualTo(2);
     }
 

@@ -73,6 +73,7 @@ class ProgramTest {
                 "trim -1",
                 "consumers rewind a",
                 "consumers rewind a --to x",
+                "consumers rewind a --restore 1 --to 1",
                 "consumers rewind a --since tomorrow",
                 "consumers rewind a --to 1 --since 2026-12-24T18:00:00Z",
                 "consumers --timeout 1 rewind a --to 1",
@@ -83,11 +84,13 @@ class ProgramTest {
                 "status --token=secret",
                 "status --url http://a:secret@b"
             })
-    void shouldShowTheUsageForAWrongCommandLine(String line) {
+    void shouldGiveTheCauseAndAHintForAWrongCommandLine(String line) {
         Result result = run(line.split(" "));
 
         assertThat(result.status()).isEqualTo(2);
-        assertThat(result.err()).contains("Usage: replicated-log").doesNotContain("secret");
+        assertThat(result.err())
+                .matches("replicated-log: .+\nFor the usage, run: replicated-log[a-z -]* --help\n")
+                .doesNotContain("secret");
         assertThat(node.requests).isEmpty();
     }
 
