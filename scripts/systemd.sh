@@ -114,7 +114,7 @@ step_guards() {
     await_log
   done
   await on admin '! replicated-log status | grep "other rules\|lacks guards"'
-  on admin '[ "$(replicated-log status | grep -cx "Protected streams: audit-., order-.\|Keep: forever\|No new log: .*")" = 3 ]'
+  on admin '[ "$(replicated-log status | grep -cx "Protected streams: audit-., consumer:., order-., outbox:.\|Keep: forever\|No new log: .*")" = 3 ]'
   on admin '{ replicated-log trim 1 2>&1 || true; } | grep replicatedlog.keep=forever'
 }
 

@@ -7,4 +7,4 @@ configMapGenerator:
     behavior: merge
     literals:
       - REPLICATEDLOG_KEEP=forever # or an age such as 90d, for a log that you trim
-      - REPLICATEDLOG_PROTECT=audit-*,order-*
+      - REPLICATEDLOG_PROTECT=audit-*,order-*,consumer:*,outbox:*

@@ -86,7 +86,8 @@ class KustomizationTest {
         NodeConfig node = config(objects, named(objects, StatefulSet.class, "replicated-log"), 4);
 
         assertThat(node.storage().keep().orElseThrow().isForever()).isTrue();
-        assertThat(node.storage().erase().rules().protect()).containsExactly("audit-*", "order-*");
+        assertThat(node.storage().erase().rules().protect())
+                .containsExactly("audit-*", "consumer:*", "order-*", "outbox:*");
         assertThat(node.forbidsEmptyLog()).isTrue();
     }
 

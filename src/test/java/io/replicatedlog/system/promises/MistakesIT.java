@@ -92,6 +92,8 @@ class MistakesIT {
         causes.put("trim --archived archive/ --keep 0s", "replicatedlog.keep=forever");
         causes.put("erase a*", "replicatedlog.protect has the rule audit-*");
         causes.put("erase audit-orders --until " + Instant.now(), "replicatedlog.protect has the rule audit-*");
+        causes.put("erase consumer:*", "replicatedlog.protect has the rule consumer:*");
+        causes.put("erase outbox:shop", "replicatedlog.protect has the rule outbox:*");
         causes.put("erase --offset " + audited, "replicatedlog.protect has the rule audit-*");
         causes.put("erase order-1*", "replicatedlog.protect has the rule order-*");
         causes.put("prune archive/ --keep 7m", "--keep 7m means 7 minutes");
