@@ -20,11 +20,13 @@ import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.postgres.outbox.Relay;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -43,6 +45,14 @@ final class Erase implements Callable<Integer> {
     private static final String NOTHING_ERASED = "nothing was erased";
 
     private static final String PATH = "/api/v1/erase";
+
+    /** By the prefix of the log's own streams, their content and the effect of an erasure. */
+    private static final Map<String, String> BOOKKEEPING = Map.of(
+            StreamName.POSITIONS,
+                    "the positions of consumers. A consumer that loses its position can repeat all its entries. To retire one, use consumers delete",
+            StreamName.FAILED,
+                    "the failed entries of consumers, which can then no longer be retried. To end an alert, use consumers dismiss",
+            Relay.RECEIPTS, "the receipts of outboxes. Without them, an outbox may not know which rows it has sent");
 
     private final Shell shell;
 
@@ -110,12 +120,7 @@ final class Erase implements Callable<Integer> {
             throw new CommandFailure("Offset " + offset + " is not committed: the log ends at " + committed + " at "
                     + state.node() + "; " + NOTHING_ERASED);
         }
-        if (!isConfirmed
-                && !isDryRun
-                && !shell.confirms(() -> "Erase " + selection() + details(calls, state.node()) + " at " + state.node()
-                        + "? This cannot be undone.")) {
-            throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
-        }
+        boolean isAnnounced = !isDryRun && announce(calls, state.node());
         Answer answer = calls.request("POST", PATH, body(isDryRun), any -> true);
         if (answer.type().endsWith(":not-found")) {
             throw new CommandFailure("A node is older than 0.4.0, and cannot erase; upgrade all nodes first");
@@ -128,6 +133,9 @@ final class Erase implements Callable<Integer> {
         if (answer.type().endsWith(":trimmed")) {
             throw new CommandFailure(
                     "The log has trimmed offset " + offset + ". To erase that message from an archive, add --trimmed");
+        }
+        if (answer.isSuccess() && !isAnnounced) {
+            warnings().forEach(shell::note);
         }
         if (isDryRun) {
             showPreview(answer, mayBeTrimmed || offset == null && isTrimmed(state));
@@ -173,6 +181,48 @@ final class Erase implements Callable<Integer> {
             throw new CommandFailure(notGone(storages, last) + "; repeat the command to wait again");
         }
         return 0;
+    }
+
+    /**
+     * Says the effect in advance: to an operator, who must agree, and to a script that erases the log's own streams.
+     *
+     * @return false if nothing was said
+     */
+    private boolean announce(AdminCalls calls, String node) throws IOException {
+        boolean isAsking = !isConfirmed && shell.canAsk();
+        if (!isAsking && bookkeeping().isEmpty()) {
+            return false;
+        }
+        String what = selection() + details(calls, node) + " at " + node;
+        warnings().forEach(shell::note);
+        if (!isAsking) {
+            shell.note("Erasing " + what);
+        } else if (!shell.confirms(() -> "Erase " + what + "? This cannot be undone.")) {
+            throw new CommandFailure("Not confirmed; " + NOTHING_ERASED);
+        }
+        return true;
+    }
+
+    private List<String> warnings() {
+        List<String> lines = new ArrayList<>(bookkeeping());
+        if (offset != null || until != null && lines.isEmpty()) {
+            lines.add(
+                    "decide refuses a stream with an erased event, unless it starts at a later snapshot or accepts erased entries");
+        }
+        if (offset != null) {
+            lines.add(
+                    "If you append a replacement, give it a type of its own: consumers handle it as a new event, and could bill an order again");
+        }
+        return lines;
+    }
+
+    /** The effects on those of the log's own streams that are selected. */
+    private List<String> bookkeeping() {
+        return BOOKKEEPING.entrySet().stream()
+                .filter(own ->
+                        streams != null && StreamPattern.ofPrefix(own.getKey()).overlaps(StreamPattern.of(streams)))
+                .map(own -> "The streams " + StreamPattern.ofPrefix(own.getKey()) + " have " + own.getValue())
+                .toList();
     }
 
     /** A person who means months by {@code 6m} would erase nearly everything. */

@@ -1,23 +1,20 @@
 package io.replicatedlog.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.cli.Sandbox.Result;
 import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.entries.ExportedEntry;
-import io.replicatedlog.cli.shell.Shell;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command {@code erase}, and what other commands show of erasures. The commands get only the URL of the primary. */
 @Timeout(60)
@@ -117,14 +114,16 @@ class EraseTest {
     void shouldAskOnATerminal() {
         primary.on("/erase", 200, PREVIEW).on("/erase", 200, PREVIEW).on("/erase", 200, ERASED);
 
-        assertThat(onTerminal("n", "erase", "a"))
+        assertThat(box.onTerminal("n", "erase", "a"))
                 .contains(
                         "Erase the messages of the stream a (1,200 messages of 1 stream) at", "[y/N]", "Not confirmed");
         primary.on("/entries/3", 200, "{'offset':3,'timestamp':5000,'message':'m','stream':'b'}");
-        assertThat(onTerminal("n", "erase", "--offset", "3")).contains("at offset 3 (b, 1970-01-01T00:00:05Z) at");
+        assertThat(box.onTerminal("n", "erase", "--offset", "3")).contains("at offset 3 (b, 1970-01-01T00:00:05Z) at");
         assertThat(sent()).singleElement().asString().endsWith("\"dryRun\":true}");
-        assertThat(onTerminal("y", "erase", "a")).contains("Erased");
-        assertThat(onTerminal("n", "erase", "a", "--yes")).contains("Erased").doesNotContain("[y/N]");
+        assertThat(box.onTerminal("y", "erase", "a")).contains("Erased");
+        assertThat(box.onTerminal("n", "erase", "a", "--yes"))
+                .contains("Erased")
+                .doesNotContain("[y/N]");
     }
 
     @Test
@@ -156,13 +155,6 @@ class EraseTest {
         assertThat(box.succeed("status")).containsPattern(primary.url() + " .* lacks guards of other nodes: protect\n");
     }
 
-    private String onTerminal(String answer, String... arguments) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        InputStream in = new ByteArrayInputStream((answer + "\n").getBytes(UTF_8));
-        Program.run(new Shell(in, out, out, Map.of("REPLICATEDLOG_URL", box.url), any -> true), arguments);
-        return out.toString(UTF_8);
-    }
-
     @Test
     void shouldReadErasedEntriesAsSuchAndImportThemAsMessages() {
         String range = "'next':2,'start':0,'committed':2";
@@ -179,5 +171,30 @@ class EraseTest {
         assertThat(exported).contains("\"erased\":true}\n", "\"erasure\":true}\n");
         assertThat(exported.lines().map(ExportedEntry::parse))
                 .containsExactly(new ExportedEntry("", ""), new ExportedEntry("", "m"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"consumer:*, positions", "failed:a, retried", "o*, receipts"})
+    void shouldCountAndWarnBeforeErasingTheLogsOwnStreams(String streams, String loss) {
+        primary.on("/erase", 200, PREVIEW).on("/erase", 200, PREVIEW).on("/erase", 200, ERASED);
+
+        assertThat(box.onTerminal("n", "erase", streams))
+                .containsSubsequence(loss, "1,200 messages", "[y/N]", "Not confirmed");
+        Result script = run("erase " + streams);
+        assertThat(script.err()).containsSubsequence(loss, "1,200 messages").doesNotContain("[y/N]");
+        assertThat(script.out()).startsWith("Erased");
+        assertThat(run("erase c*").err()).isEmpty();
+    }
+
+    @Test
+    void shouldWarnOfAStreamThatLacksOneEvent() {
+        primary.on("/erase", 200, PREVIEW).on("/erase", 200, ERASED);
+
+        assertThat(run("erase --offset 3 --dry-run").err()).contains("decide refuses", "bill an order again");
+        assertThat(run("erase --offset 3").err()).contains("decide refuses", "bill an order again");
+        assertThat(box.onTerminal("y", "erase", "--offset", "3"))
+                .containsOnlyOnce("decide refuses")
+                .containsSubsequence("bill an order again", "[y/N]");
+        assertThat(run("erase order-1 --until 6mo").err()).contains("6 months ago", "decide refuses");
     }
 }

@@ -118,6 +118,14 @@ final class Sandbox implements AutoCloseable {
         return new Result(status, "", err.toString(UTF_8));
     }
 
+    /** Runs a command for an operator who gives this answer. Returns the output and the errors. */
+    String onTerminal(String answer, String... arguments) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        InputStream in = new ByteArrayInputStream((answer + "\n").getBytes(UTF_8));
+        Program.run(new Shell(in, out, out, Map.of("REPLICATEDLOG_URL", url), any -> true), arguments);
+        return out.toString(UTF_8);
+    }
+
     private static List<String> arguments(String line, String folder) {
         return Stream.of(line.split(" ")).map(word -> word.replace("@", folder)).toList();
     }

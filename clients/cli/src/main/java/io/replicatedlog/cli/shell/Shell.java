@@ -171,9 +171,14 @@ public record Shell(
                         .orElse("");
     }
 
+    /** Returns whether a person at a terminal has given the command, and can be asked. */
+    public boolean canAsk() {
+        return IntStream.of(IN, OUT, ERR).allMatch(isTerminal) && isOperator.getAsBoolean();
+    }
+
     /** Asks an operator at a terminal. A script is never asked, and agrees. */
     public boolean confirms(Supplier<String> question) throws IOException {
-        if (!IntStream.of(IN, OUT, ERR).allMatch(isTerminal) || !isOperator.getAsBoolean()) {
+        if (!canAsk()) {
             return true;
         }
         toErrors(Lines.printable(question.get()) + " [y/N] ");
