@@ -826,7 +826,7 @@ paths:
               schema: { $ref: "#/components/schemas/ConsumerMove" }
               examples:
                 billing:
-                  value: { before: { streams: order-*, position: 1200, generation: 0 } }
+                  value: { before: { streams: order-*, position: 1200, generation: 0, restore: 1250 } }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
@@ -980,7 +980,7 @@ paths:
               schema: { $ref: "#/components/schemas/ConsumerMove" }
               examples:
                 billing:
-                  value: { streams: order-*, position: 1300, generation: 1, before: { streams: order-*, position: 1200, generation: 0 }, passed: { count: 37, complete: true } }
+                  value: { streams: order-*, position: 1300, generation: 1, before: { streams: order-*, position: 1200, generation: 0, restore: 1250 }, passed: { count: 37, complete: true } }
         "400": { $ref: "#/components/responses/problem" }
         "401": { $ref: "#/components/responses/problem" }
         "403": { $ref: "#/components/responses/problem" }
@@ -1802,7 +1802,7 @@ components:
         before: { type: integer, format: int64, description: "Instead of offsets: all whose records are below this offset, such as the member end of a consumer" }
     Rewind:
       type: object
-      description: A new position, by either to or since
+      description: A new position, by one of to, since and restore
       additionalProperties: false
       properties:
         to:
@@ -1811,6 +1811,11 @@ components:
             - { type: integer, format: int64, minimum: 0 }
             - { type: string, enum: [start, end] }
         since: { type: string, format: date-time, description: Handle the entries from this time on }
+        restore:
+          type: integer
+          format: int64
+          minimum: 0
+          description: Return to the position that is stored at this offset, with its failed entries. Not with streams
         streams: { type: string, description: "What the consumer reads from now on: a stream, or a prefix and *" }
         dryRun: { type: boolean, description: "Change nothing" }
     ConsumerChange:
@@ -1841,6 +1846,8 @@ components:
         streams: { type: string, description: "What the consumer reads" }
         position: { type: integer, format: int64, description: "The next offset to handle" }
         generation: { type: integer, format: int64, description: "Rises with each rewind" }
+        restore: { type: integer, format: int64, description: "The offset at which it is stored; a rewind with this value returns to it" }
+        mirror: { type: boolean, description: "True for the report of a mirror, which has no restore" }
     HandlerErrors:
       type: object
       description: Up to ten errors, by the offsets of their entries. The primary keeps 1,000 characters of each

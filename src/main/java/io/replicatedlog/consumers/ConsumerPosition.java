@@ -44,6 +44,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
     private static final String OWNER = "owner";
     private static final String LEASE = "leaseMs";
     private static final String SERIAL = "serial";
+    private static final String AWARE = "aware";
     private static final String HOLD = "hold";
     private static final String MIRROR = "mirror";
     private static final String TABLE = "table";
@@ -200,7 +201,7 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
 
     /** Returns whether the owner honours the lists of offsets. An older instance may have kept the mark of its predecessor. */
     boolean isOwnerAware() {
-        return isOfMirror() || !owner().isEmpty() && owner().equals(json.getString("aware", ""));
+        return isOfMirror() || !owner().isEmpty() && owner().equals(json.getString(AWARE, ""));
     }
 
     /** The reason why the owner's handler is unavailable; empty if it is not. */
@@ -289,6 +290,19 @@ public record ConsumerPosition(long offset, long timestamp, JsonObject json, Opt
     ConsumerPosition without(String... members) {
         JsonObjectBuilder copy = ConsumerJson.copyOf(json);
         Stream.of(members).forEach(copy::remove);
+        return changed(copy);
+    }
+
+    /** Takes the owner and its lease from another position, which may have none. */
+    ConsumerPosition withOwnerOf(ConsumerPosition other) {
+        JsonObjectBuilder copy = ConsumerJson.copyOf(json);
+        for (String member : List.of(OWNER, LEASE, SERIAL, AWARE)) {
+            if (other.json.containsKey(member)) {
+                copy.add(member, other.json.get(member));
+            } else {
+                copy.remove(member);
+            }
+        }
         return changed(copy);
     }
 

@@ -335,6 +335,34 @@ public final class PositionChanges {
         return new Change(Optional.empty(), Optional.of(moved), expected, old.filter(ConsumerPosition::isUsable), 0);
     }
 
+    /**
+     * Returns to an earlier position, with its failed entries and its loss. Directly after the deletion of that position, the
+     * generation returns too, so a repeated entry does not count as a replay. Keeps the present owner, as a rewind does.
+     *
+     * @param offset of the position's own entry
+     */
+    public Change restore(long offset) {
+        Optional<ConsumerPosition> old = newest();
+        old.ifPresent(this::refuseMirror);
+        ConsumerPosition earlier = log.entry(offset)
+                .filter(entry -> entry.stream().equals(name.positions()))
+                .map(ConsumerPosition::of)
+                .filter(ConsumerPosition::isUsable)
+                .orElseThrow(() -> refusal("has no valid position stored at offset " + offset
+                        + (offset < log.start() ? ": that offset is trimmed. Rewind to an offset instead" : "")));
+        refuseMirror(earlier);
+        boolean isJustDeleted = old.filter(ConsumerPosition::isDeleted).isPresent()
+                && log.streams().offsets(name.positions(), offset + 1, end, 2).length == 1;
+        long failedSince = LongStream.of(records.open(earlier, end))
+                .filter(record -> record > offset)
+                .count();
+        ConsumerPosition restored = earlier.withOwnerOf(old.orElseGet(ConsumerPosition::empty))
+                .with(GENERATION, isJustDeleted ? earlier.generation() : nextGeneration(old))
+                .with(FAILED, earlier.number(FAILED) + failedSince)
+                .without(ATTEMPTS, WAITING, FAILING);
+        return new Change(Optional.empty(), Optional.of(restored), expected, old.filter(ConsumerPosition::isUsable), 0);
+    }
+
     /** Counts the unhandled entries that a rewind passes. That may take a second, so call it after the append. */
     public ConsumerState.Unread passedBy(Change rewind) {
         return rewind.before()

@@ -7,6 +7,7 @@ import io.replicatedlog.consumers.PositionChanges.Change;
 import io.replicatedlog.log.FailedCopy;
 import io.replicatedlog.runtime.RequestRefusedException;
 import io.replicatedlog.time.ManualTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -153,6 +154,37 @@ class PositionChangesTest {
 
         assertThatThrownBy(() -> decide(changes -> changes.dismiss(Set.of(3L))))
                 .hasMessageContaining("Retry or dismiss the entry at offset 0 first");
+    }
+
+    @Test
+    void shouldUndoADeletionWithAllButTheOwner() {
+        String kept = "next:3,generation:2,failed:2,retried:7,closed:[8],retryOnly:[9],aside:[4],lostBelow:1";
+        long stored = sample.append(NAME.positions(), position(kept + ",owner:O,aware:O,leaseMs:9,serial:4"));
+        sample.append(NAME.positions(), decide(PositionChanges::delete).message());
+
+        assertThat(decide(changes -> changes.restore(stored)).message()).isEqualTo(position(kept));
+    }
+
+    @Test
+    void shouldUndoADeletionAfterAnInstanceHasBegunAnew() {
+        long stored = sample.append(NAME.positions(), position("next:3,failed:3"));
+        sample.append(NAME.positions(), decide(PositionChanges::delete).message());
+        fail(3);
+        sample.append(NAME.positions(), position("next:4,generation:1,failed:1,retried:11,owner:N"));
+
+        assertThat(decide(changes -> changes.restore(stored)).message())
+                .isEqualTo(position("next:3,failed:4,owner:N,generation:2,serial:0"));
+    }
+
+    @Test
+    void shouldRestoreOnlyAPositionOfThisConsumer() {
+        long foreign = sample.append("consumer:other", position("next:3"));
+        long deletion = sample.append(NAME.positions(), "{\"deleted\":true}");
+
+        for (long offset : List.of(0L, foreign, deletion, 99L)) {
+            assertThatThrownBy(() -> decide(changes -> changes.restore(offset)))
+                    .hasMessageContaining("has no valid position stored at offset " + offset);
+        }
     }
 
     private Change decide(Function<PositionChanges, Change> request) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The bodies of the requests that change a consumer. Each method throws a {@link BadRequestProblem} for a wrong one. */
 final class ConsumerBodies {
@@ -30,6 +31,7 @@ final class ConsumerBodies {
     private static final String TO = "to";
     private static final String SINCE = "since";
     private static final String STREAMS = "streams";
+    private static final String RESTORE = "restore";
     private static final String DRY_RUN = "dryRun";
 
     private ConsumerBodies() {}
@@ -45,9 +47,11 @@ final class ConsumerBodies {
     /**
      * A new position.
      *
-     * @param to an offset, {@link #START} or {@link #END}; empty if a time is given
+     * @param to an offset, {@link #START} or {@link #END}; empty if a time or {@code restore} is given
+     * @param restore the offset at which an earlier position is stored
      */
-    record Target(Optional<String> to, long sinceMs, Optional<String> streams, boolean isDryRun) {}
+    record Target(
+            Optional<String> to, long sinceMs, Optional<Long> restore, Optional<String> streams, boolean isDryRun) {}
 
     static long offset(byte[] body) {
         Map<String, Long> found = new HashMap<>();
@@ -95,9 +99,10 @@ final class ConsumerBodies {
         JsonBody.parse(
                 body,
                 (name, value, parser) -> found.put(
-                        known(name, TO, SINCE, STREAMS, DRY_RUN),
+                        known(name, TO, SINCE, RESTORE, STREAMS, DRY_RUN),
                         switch (name) {
                             case DRY_RUN -> Boolean.toString(JsonBody.isTrue(name, value));
+                            case RESTORE -> Long.toString(offset(name, value, parser));
                             case TO ->
                                 value == Event.VALUE_STRING
                                                 && List.of(START, END).contains(parser.getString())
@@ -105,7 +110,11 @@ final class ConsumerBodies {
                                         : Long.toString(offset(name, value, parser));
                             default -> text(name, value, parser);
                         }));
-        if (found.containsKey(TO) == found.containsKey(SINCE)) {
+        if (found.containsKey(RESTORE)) {
+            if (Stream.of(TO, SINCE, STREAMS).anyMatch(found::containsKey)) {
+                throw wrong("Send \"restore\" without \"to\", \"since\" and \"streams\"");
+            }
+        } else if (found.containsKey(TO) == found.containsKey(SINCE)) {
             throw wrong("Send either \"to\", with an offset, \"start\" or \"end\", or \"since\", with a time");
         }
         Optional<String> streams = Optional.ofNullable(found.get(STREAMS));
@@ -120,6 +129,7 @@ final class ConsumerBodies {
         return new Target(
                 Optional.ofNullable(found.get(TO)),
                 Query.timeMs(SINCE, found.get(SINCE), 0),
+                Optional.ofNullable(found.get(RESTORE)).map(Long::valueOf),
                 streams,
                 Boolean.parseBoolean(found.get(DRY_RUN)));
     }

@@ -100,7 +100,12 @@ final class ConsumerDocuments {
     /** The answer to a rewind or a deletion. It has the position before, so that an operator can go back. */
     static JsonObjectBuilder ofMove(Change change) {
         JsonObjectBuilder json = change.after().isDeleted() ? object() : of(change.after());
-        change.before().ifPresent(before -> json.add("before", of(before)));
+        change.before()
+                .ifPresent(before -> json.add(
+                        "before",
+                        before.isOfMirror()
+                                ? of(before).add("mirror", true)
+                                : of(before).add("restore", before.offset())));
         return json;
     }
 

@@ -130,8 +130,9 @@ class ConsumerRequests {
 
     CompletionStage<JsonObjectBuilder> rewind(ConsumerName name, ConsumerBodies.Target target, Permit permit) {
         PositionChanges changes = changes(name);
-        Function<PositionChanges, Change> decision =
-                same -> same.rewind(end -> offsetOf(target, end), target.streams());
+        Function<PositionChanges, Change> decision = same -> target.restore()
+                .map(same::restore)
+                .orElseGet(() -> same.rewind(end -> offsetOf(target, end), target.streams()));
         CompletionStage<Change> done =
                 target.isDryRun() ? confirmed(() -> decision.apply(changes)) : change(name, permit, changes, decision);
         return done.thenApplyAsync(

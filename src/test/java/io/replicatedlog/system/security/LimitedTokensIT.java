@@ -17,6 +17,7 @@ import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.client.LogStream;
 import io.replicatedlog.client.Position;
 import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.system.fixture.Metrics;
 import io.replicatedlog.system.fixture.SecuredCluster;
 import io.replicatedlog.system.fixture.SecuredCluster.Member;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
@@ -142,6 +144,36 @@ class LimitedTokensIT {
         assertThat(folder.resolve("log.backup")).isNotEmptyFile();
         assertThat(refusals()).isEqualTo(refused);
         assertThat(run(1, consumer, "log read consumer:other 2>&1")).contains("lacks the role log-consumer:other");
+    }
+
+    @Test
+    void shouldRetryAFailedEntryAfterThePrintedUndoOfADeletion() throws Exception {
+        String[] roles = {"log-consumer:packer", "log-reader:parcel", "log-writer:parcel"};
+        String token = cluster.tokens.named("packer", roles);
+        try (LogClient log = client("packer", roles)) {
+            long failed = join(log.stream("parcel").append("failed", PLAIN)).offset();
+            join(log.stream("parcel").append("passed", PLAIN));
+            new Consumers(log).rewind("packer", "parcel", failed);
+            run(0, token, "log consumers set-aside packer " + failed);
+            assertThat(run(0, token, "log consumers rewind packer --since '2999-01-01 9:00 UTC'"))
+                    .containsSubsequence("in the future", "would pass 1 unhandled entry", "it passes 1");
+
+            String undo = run(0, token, "log consumers delete packer")
+                    .split("to undo that: ")[1]
+                    .strip();
+            run(0, token, "log " + undo + " && log consumers retry packer");
+
+            List<String> handled = new CopyOnWriteArrayList<>();
+            join(log.stream("parcel").append("new", PLAIN));
+            log.consume("packer", "parcel", entry -> handled.add(entry.message()));
+            await().atMost(PATIENCE).until(() -> handled.contains("new"));
+            assertThat(handled).containsExactly("failed", "new");
+        }
+        assertThat(run(
+                        0,
+                        cluster.tokens.named("privacy", "log-eraser:consumer:*"),
+                        "log erase 'consumer:pack*' --until now"))
+                .containsSubsequence("positions of consumers", "messages of 1 stream) at", "Erased");
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.replicatedlog.client.consumer.Consumers;
 import jakarta.json.Json;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
@@ -29,10 +30,10 @@ abstract class ConsumerCommand implements Callable<Integer> {
         this.shell = shell;
     }
 
-    abstract void run(LogClient log);
+    abstract void run(LogClient log) throws IOException;
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (!connection
                 .command
                 .commandLine()

@@ -4,6 +4,7 @@ import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.shell.Shell;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.Consumers;
+import io.replicatedlog.log.StreamName;
 import jakarta.json.JsonObject;
 import picocli.CommandLine.Command;
 
@@ -22,10 +23,21 @@ final class DeleteConsumer extends ConsumerCommand {
                 .toCompletableFuture()
                 .join()
                 .getJsonObject("before");
-        shell.print(name + " is deleted"
-                + (before == null
-                        ? ""
-                        : "; to undo that: consumers rewind " + name + " --streams '" + before.getString("streams")
-                                + "' --to " + number(before, "position")));
+        shell.print(name + " is deleted" + (before == null ? "" : undo(before)));
+    }
+
+    private String undo(JsonObject before) {
+        if (before.getBoolean("mirror", false)) {
+            return "; its mirror keeps the position in the database, and appears again with its next report";
+        }
+        String undo = "; to undo that: consumers rewind " + name;
+        String streams = before.getString("streams");
+        long position = number(before, "position");
+        if (before.containsKey("restore")) {
+            return " at offset " + position + " of " + streams + undo + " --restore " + number(before, "restore");
+        }
+        shell.note(
+                "A primary of 0.6.0 cannot restore failed entries; their records stay in " + StreamName.FAILED + name);
+        return undo + " --streams '" + streams + "' --to " + position;
     }
 }
