@@ -329,4 +329,23 @@ class SearchIT {
                         "string:01067",
                         "string:+49 30 1");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetASpreadsheetProgramSumComputedAmounts(boolean isGerman) throws IOException {
+        for (String amount :
+                List.of("10", "59.699999999999996", "1e-05", "-1.25E2", "1e3", "\"0.30000000000000004\"")) {
+            append("order-1", "{\"name\":\"Jose\u0301\",\"rate\":12.50,\"amount\":" + amount + "}");
+        }
+        append("order-1", "{\"name\":\"José\",\"rate\":12.51,\"amount\":7}");
+        String export = secondary
+                .admin()
+                .get("/api/v1/entries?as=csv&level=linearizable&field=amount&where=rate=12.5&where=name=Jos%C3%A9"
+                        + (isGerman ? "&decimal=comma" : ""))
+                .body();
+
+        Path file = Files.writeString(folder.resolve("sum.csv"), export + "=SUM(E2:E7)\r\n");
+
+        assertThat(Spreadsheet.open(file, isGerman).get(7)).containsExactly("float:945.00001");
+    }
 }

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Writes rows of CSV (RFC 4180) in which a spreadsheet program runs no formula of a sender, and changes no number. */
+/** Writes rows of CSV (RFC 4180) in which a spreadsheet program runs no formula of a sender, changes no id, and can sum amounts. */
 public enum Csv {
     /** For programs that write 12.50. */
     DECIMAL_POINT(",", '.'),
@@ -21,7 +21,24 @@ public enum Csv {
     static final int MAX_CELL_CHARS = 32_000;
 
     /** A spreadsheet shows more digits before the point with an exponent, and rounds after 15 digits in all. */
-    private static final Pattern NUMBER = Pattern.compile("-?(?=.{1,16}$)(0|[1-9][0-9]{0,10})(\\.[0-9]+)?");
+    private static final String SHORT_NUMBER = "(?=.{1,16}$)(0|[1-9][0-9]{0,10})(\\.[0-9]+)?";
+
+    /** With more digits before the point, a text may be an id from a clock, such as 1700000000.123456. */
+    private static final String LONG_FRACTION = "(0|[1-9][0-9]{0,8})\\.[0-9]{1,80}";
+
+    /** The numbers of a spreadsheet end at 1e308. */
+    private static final String EXPONENT = "[0-2]?[0-9]{1,2}";
+
+    /** As programs print it. Without the sign, a text may be an id in hex, such as 1e5. */
+    private static final String SCIENTIFIC = "[1-9](\\.[0-9]{1,80})?[eE][-+]" + EXPONENT;
+
+    /** A number, whatever its type in the message. */
+    private static final Pattern NUMBER =
+            Pattern.compile("-?(" + String.join("|", SHORT_NUMBER, LONG_FRACTION, SCIENTIFIC) + ")");
+
+    /** A number of JSON with a fraction or an exponent is no id, so a sum matters more than its last digits. */
+    private static final Pattern QUANTITY =
+            Pattern.compile("(?=.*[.eE])-?[0-9]{1,15}(\\.[0-9]{1,80})?([eE][-+]?" + EXPONENT + ")?");
 
     /** A spreadsheet reads these as what they are. */
     private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}( [0-9]{2}:[0-9]{2}:[0-9]{2})?");
@@ -43,15 +60,17 @@ public enum Csv {
     }
 
     /** One row, without its line end. */
-    public String row(List<String> cells) {
+    public String row(List<Cell> cells) {
         return cells.stream().map(this::cell).collect(Collectors.joining(separator));
     }
 
-    private String cell(String text) {
+    private String cell(Cell cell) {
+        String text = cell.text();
         if (text.isEmpty() || DATE.matcher(text).matches()) {
             return text;
         }
-        if (NUMBER.matcher(text).matches()) {
+        if (NUMBER.matcher(text).matches()
+                || cell.isNumber() && QUANTITY.matcher(text).matches()) {
             return text.replace('.', decimalSign);
         }
         return '"' + asText(text).replace("\"", "\"\"") + '"';

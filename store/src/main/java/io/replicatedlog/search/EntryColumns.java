@@ -4,11 +4,11 @@ import io.replicatedlog.log.Entry;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.StringJoiner;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -35,42 +35,57 @@ public record EntryColumns(List<String> fields, ZoneId zone) {
                     "A field must be a path such as amount or customer.id, without brackets, and there can be "
                             + MAX_FIELDS + " of them");
         }
-        fields = fields.isEmpty() ? List.of(WHOLE) : List.copyOf(fields);
+        fields = fields.isEmpty()
+                ? List.of(WHOLE)
+                : fields.stream().map(Accents::composed).toList();
     }
 
-    public List<String> headings() {
+    public List<Cell> headings() {
         return Stream.concat(
                         Stream.of("offset", "time (" + zone.getId() + ")", "stream", "writer"),
                         fields.stream().map(field -> WHOLE.equals(field) ? "message" : field))
+                .map(Cell::of)
                 .toList();
     }
 
-    public List<String> cells(Entry entry) {
-        List<String> cells = new ArrayList<>(List.of(
-                Long.toString(entry.offset()),
-                TIME.format(Instant.ofEpochMilli(entry.timestamp()).atZone(zone)),
-                entry.stream(),
-                entry.writer()));
-        if (entry.kind() == Entry.Kind.ERASED) {
-            cells.addAll(Collections.nCopies(fields.size(), ERASED));
-        } else {
-            cells.addAll(values(entry.message()));
-        }
-        return cells;
+    public List<Cell> cells(Entry entry) {
+        Stream<Cell> head = Stream.of(
+                        Long.toString(entry.offset()),
+                        TIME.format(Instant.ofEpochMilli(entry.timestamp()).atZone(zone)),
+                        entry.stream(),
+                        entry.writer())
+                .map(Cell::of);
+        List<Cell> values = entry.kind() == Entry.Kind.ERASED
+                ? Collections.nCopies(fields.size(), Cell.of(ERASED))
+                : values(fields, entry.message());
+        return Stream.concat(head, values.stream()).toList();
+    }
+
+    /** Returns those of some {@link #fields} whose cells are empty for a message. */
+    public static List<String> emptyFields(List<String> fields, String message) {
+        List<Cell> cells = values(fields, message);
+        return IntStream.range(0, fields.size())
+                .filter(i -> cells.get(i).text().isEmpty())
+                .mapToObj(fields::get)
+                .toList();
+    }
+
+    private static List<Cell> values(List<String> fields, String message) {
+        Map<Integer, List<JsonValues.Value>> found = fields.stream().allMatch(WHOLE::equals)
+                ? Map.of()
+                : JsonValues.at(fields, message).stream().collect(Collectors.groupingBy(JsonValues.Value::wanted));
+        return IntStream.range(0, fields.size())
+                .mapToObj(i -> WHOLE.equals(fields.get(i)) ? Cell.of(message) : cell(found.getOrDefault(i, List.of())))
+                .toList();
     }
 
     /** A field that is an array or an object has all its values in one cell. */
-    private List<String> values(String message) {
-        List<StringJoiner> cells =
-                fields.stream().map(field -> new StringJoiner(" | ")).toList();
-        boolean hasPaths = !fields.stream().allMatch(WHOLE::equals);
-        for (JsonValues.Value value : hasPaths ? JsonValues.at(fields, message) : List.<JsonValues.Value>of()) {
-            cells.get(value.wanted())
-                    .add(value.member().isEmpty() ? value.text() : value.member() + ": " + value.text());
+    private static Cell cell(List<JsonValues.Value> values) {
+        if (values.size() == 1 && values.get(0).member().isEmpty()) {
+            return new Cell(values.get(0).text(), values.get(0).isNumber());
         }
-        return IntStream.range(0, fields.size())
-                .mapToObj(i ->
-                        WHOLE.equals(fields.get(i)) ? message : cells.get(i).toString())
-                .toList();
+        return Cell.of(values.stream()
+                .map(value -> value.member().isEmpty() ? value.text() : value.member() + ": " + value.text())
+                .collect(Collectors.joining(" | ")));
     }
 }

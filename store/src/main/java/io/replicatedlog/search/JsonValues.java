@@ -10,13 +10,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
  * Finds the strings, numbers and booleans of a JSON message by their paths. A path is the names of the enclosing members, with dots
  * between them. An array adds nothing to a path, so {@code items.sku} has a value for each item. Stateless.
  */
-final class JsonValues {
+public final class JsonValues {
 
     /** A message with a deeper nesting counts as text. */
     static final int MAX_DEPTH = 200;
@@ -38,7 +39,7 @@ final class JsonValues {
      * @param member the rest of the value's own path; empty if the value is at the wanted path
      * @param text of a string without its escapes; of a number as the message has it
      */
-    record Value(int wanted, String member, String text) {}
+    record Value(int wanted, String member, String text, boolean isNumber) {}
 
     /** Returns whether a text can be a path. One that looks like another syntax is none, because it would find nothing. */
     static boolean isPath(String path) {
@@ -51,20 +52,33 @@ final class JsonValues {
                 && ".<>!~".indexOf(path.charAt(path.length() - 1)) < 0;
     }
 
-    /** The values in the order of the message. None unless the whole message is one JSON object or array. */
+    /** Returns whether a message is one JSON object or array, so that paths can find its values. */
+    public static boolean isJson(String message) {
+        return parse(List.of(), message).isPresent();
+    }
+
+    /**
+     * The values in the order of the message. None unless the message {@link #isJson}.
+     *
+     * @param paths as {@link Accents#composed}
+     */
     static List<Value> at(List<String> paths, String message) {
+        return parse(paths, message).orElse(List.of());
+    }
+
+    private static Optional<List<Value>> parse(List<String> paths, String message) {
         String json = (message.startsWith("\uFEFF") ? message.substring(1) : message).stripLeading();
         if (!json.startsWith("{") && !json.startsWith("[")) {
-            return List.of();
+            return Optional.empty();
         }
         try (JsonParser parser = PARSERS.createParser(new StringReader(json))) {
             return read(parser, paths);
         } catch (JsonException e) {
-            return List.of();
+            return Optional.empty();
         }
     }
 
-    private static List<Value> read(JsonParser parser, List<String> paths) {
+    private static Optional<List<Value>> read(JsonParser parser, List<String> paths) {
         List<Value> found = new ArrayList<>();
         StringBuilder path = new StringBuilder(); // each name has a dot behind it
         Deque<Integer> enclosing = new ArrayDeque<>(); // the lengths of the path
@@ -75,16 +89,16 @@ final class JsonValues {
                 case END_OBJECT, END_ARRAY -> path.setLength(enclosing.pop());
                 case KEY_NAME -> {
                     path.setLength(enclosing.element());
-                    path.append(parser.getString()).append('.');
+                    path.append(Accents.composed(parser.getString())).append('.');
                 }
                 case VALUE_STRING, VALUE_NUMBER, VALUE_TRUE, VALUE_FALSE -> add(paths, path, parser, event, found);
                 case VALUE_NULL -> {}
             }
             if (enclosing.size() > MAX_DEPTH) {
-                return List.of();
+                return Optional.empty();
             }
         }
-        return found;
+        return Optional.of(found);
     }
 
     private static void add(
@@ -96,7 +110,11 @@ final class JsonValues {
                     && paths.get(i).equals(path.substring(0, length))) {
                 // Only the beginning of a long name, or each value of an array would copy all of it.
                 int end = Math.min(path.length() - 1, length + MAX_MEMBER_CHARS);
-                found.add(new Value(i, end > length ? path.substring(length + 1, end) : "", text(parser, value)));
+                found.add(new Value(
+                        i,
+                        end > length ? path.substring(length + 1, end) : "",
+                        text(parser, value),
+                        value == JsonParser.Event.VALUE_NUMBER));
             }
         }
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.log.Entry;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +20,10 @@ class CsvTest {
             -12.50               | -12.50
             99999999999          | 99999999999
             100000000000         | "=""100000000000""\"
-            0.12345678901234567  | "=""0.12345678901234567""\"
+            59.699999999999996   | 59.699999999999996
+            -1e-05               | -1e-05
+            1e5                  | "=""1e5""\"
+            1700000000.123456    | "=""1700000000.123456""\"
             007                  | "=""007""\"
             +49 30 1234          | "=""+49 30 1234""\"
             $5                   | "=""$5""\"
@@ -31,18 +35,18 @@ class CsvTest {
             1\u202E23            | "1\\u202e23"
             """)
     void shouldWriteACellThatStaysWhatItIs(String text, String cell) {
-        assertThat(Csv.DECIMAL_POINT.row(List.of(text))).isEqualTo(cell);
+        assertThat(Csv.DECIMAL_POINT.row(cells(text))).isEqualTo(cell);
     }
 
     @Test
     void shouldUseSemicolonsWithADecimalComma() {
-        assertThat(Csv.DECIMAL_COMMA.row(List.of("12.50", "", "1,5", "a\nb")))
+        assertThat(Csv.DECIMAL_COMMA.row(cells("12.50", "", "1,5", "a\nb")))
                 .isEqualTo("12,50;;\"=\"\"1,5\"\"\";\"a\nb\"");
     }
 
     @Test
     void shouldSayThatACellIsCut() {
-        assertThat(Csv.DECIMAL_POINT.row(List.of("x" + "😀".repeat(20_000))))
+        assertThat(Csv.DECIMAL_POINT.row(cells("x" + "😀".repeat(20_000))))
                 .hasSizeLessThan(32_767)
                 .endsWith("😀 (cut; 40001 characters in all)\"");
     }
@@ -56,6 +60,7 @@ class CsvTest {
         Entry entry = new Entry(4, 1, 0, 0, "", "order-1", -1, message, Entry.Kind.MESSAGE, "payments");
 
         assertThat(columns.headings())
+                .map(Cell::text)
                 .containsExactly(
                         "offset",
                         "time (Europe/Berlin)",
@@ -67,6 +72,7 @@ class CsvTest {
                         "none",
                         "message");
         assertThat(columns.cells(entry))
+                .map(Cell::text)
                 .containsExactly(
                         "4",
                         "1970-01-01 01:00:00",
@@ -77,6 +83,30 @@ class CsvTest {
                         "1 | 2",
                         "",
                         message);
-        assertThat(columns.cells(entry.erased()).subList(3, 9)).containsOnly("", EntryColumns.ERASED);
+        assertThat(columns.cells(entry.erased()).subList(3, 9)).map(Cell::text).containsOnly("", EntryColumns.ERASED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1e5, true",
+        "-1.25E7, true",
+        "1e+21, true",
+        "123456789012.34567, true",
+        "[1e5], true",
+        "123456789012, false",
+        "12345678901234567890.0, false",
+        "1e999999999, false",
+        "\"1e5\", false"
+    })
+    void shouldKeepAComputedNumberOfJsonANumber(String json, boolean isNumber) {
+        Entry entry = new Entry(4, 1, 0, 0, "", "", -1, "{\"n\":" + json + "}", Entry.Kind.MESSAGE, "");
+        String text = json.replaceAll("[\\[\\]\"]", "");
+
+        assertThat(Csv.DECIMAL_POINT.row(new EntryColumns(List.of("n"), ZoneId.of("UTC")).cells(entry)))
+                .endsWith(isNumber ? "," + text : ",\"=\"\"" + text + "\"\"\"");
+    }
+
+    private static List<Cell> cells(String... texts) {
+        return Stream.of(texts).map(Cell::of).toList();
     }
 }

@@ -47,11 +47,31 @@ class EntryFilterTest {
             customer.id=17    | {"customer":{"id":"17"}}                   | true
             customer.id=17    | {"customer.id":17}                         | true
             customer.id=17    | {"customer":{"id":170}}                    | false
-            customer.id=17    | {"customer":{"id":17.0}}                   | false
+            customer.id=17    | {"customer":{"id":17.0}}                   | true
             customer.id=17    | {"customer":{},"id":17}                    | false
             n=12345678901234567890 | {"n":12345678901234567890}            | true
             n=12345678901234567890 | {"n":12345678901234567891}            | false
             n=1e999999999999  | {"n":1e999999999999}                       | true
+            n=12.5            | {"n":12.50}                                | true
+            n=12.50           | {"n":12.5}                                 | true
+            n=12.5            | {"n":1.25E+1}                              | true
+            n=12.5            | {"n":[125e-1 ]}                            | true
+            n=1e2             | {"n":100}                                  | true
+            n=0.00001         | {"n":1e-05}                                | true
+            n=-0.0            | {"n":0}                                    | true
+            n=12.5            | {"n":-12.50}                               | false
+            n=12.5            | {"n":12.500000000000000001}                | false
+            n=1.1             | {"n":"1.10"}                               | false
+            n=007             | {"n":7}                                    | false
+            n=1               | {"n":1e999999999}                          | false
+            n=1e-999999999    | {"n":1e0}                                  | false
+            n=1e999999999     | {"n":10e999999998}                         | true
+            n=José            | {"n":"Jose\u0301"}                         | true
+            n=José            | {"n":"Jose\\u0301"}                        | true
+            n=Jose\u0301      | {"n":"José"}                               | true
+            n=Jose            | {"n":"Jose\u0301"}                         | false
+            n.é=1             | {"n":{"e\u0301":1}}                        | true
+            n.e\u0301=1       | {"n":{"é":1}}                              | true
             paid=true         | {"paid":true}                              | true
             paid=false        | {"paid":true,"sent":false}                 | false
             paid=null         | {"paid":null}                              | false
@@ -63,7 +83,7 @@ class EntryFilterTest {
             name=Zoë "Z" 😀   | {"name":"Zo\\u00eb \\"Z\\" \\ud83d\\ude00"} | true
             path=a\\n         | {"path":"a\\\\n"}                          | true
             """)
-    void shouldCompareTheTextAtAPath(String condition, String message, boolean isMatch) {
+    void shouldCompareTheValueAtAPath(String condition, String message, boolean isMatch) {
         assertThat(matches(where(condition), message)).isEqualTo(isMatch);
     }
 
@@ -88,6 +108,7 @@ class EntryFilterTest {
             istanbul        | İstanbul                           | true  | true
             STRASSE         | Straße                             | true  | true
             Müller          | Mu\u0308ller                       | true  | true
+            Müller          | Mu\u0308ller                       | false | true
             a.c             | abc \\u00 \\x \\                     | false | false
             """)
     void shouldFindATextAlsoWhereItIsEscaped(String text, String message, boolean ignoresCase, boolean isMatch) {
@@ -117,6 +138,10 @@ class EntryFilterTest {
                 .isFalse();
         assertThat(matches(where("a=1"), "1" + "[".repeat(1 << 20))).isFalse();
         assertThat(matches(where("a=1"), "{\"a\":{\"" + "k".repeat(1 << 19) + "\":[" + "1,".repeat(1 << 18) + "1]}}"))
+                .isFalse();
+        assertThat(matches(where("a=1"), "{\"a\":1" + "0".repeat(1 << 22) + "}"))
+                .isFalse();
+        assertThat(matches(containing("é", false), "a" + "\u0301\u0323".repeat(1 << 19)))
                 .isFalse();
         assertThat(matches(containing("a", true), "\\".repeat(1 << 20))).isFalse();
     }

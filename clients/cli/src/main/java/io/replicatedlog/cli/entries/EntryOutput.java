@@ -5,6 +5,7 @@ import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Table;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.search.Cell;
 import io.replicatedlog.search.Csv;
 import io.replicatedlog.search.EntryColumns;
 
@@ -118,7 +119,7 @@ public sealed interface EntryOutput extends AutoCloseable {
         Aligned(Lines out, EntryColumns columns) {
             this.out = out;
             this.columns = columns;
-            this.table = new Table(columns.headings().toArray(String[]::new));
+            this.table = new Table(columns.headings().stream().map(Cell::text).toArray(String[]::new));
         }
 
         @Override
@@ -128,7 +129,10 @@ public sealed interface EntryOutput extends AutoCloseable {
 
         @Override
         public synchronized void write(Entry entry) {
-            table.add(columns.cells(entry).stream().map(Lines::printable).toArray());
+            table.add(columns.cells(entry).stream()
+                    .map(Cell::text)
+                    .map(Lines::printable)
+                    .toArray());
             rows++;
             chars += entry.message().length();
             mark = entry.offset() + 1;

@@ -1,0 +1,13 @@
+package io.replicatedlog.search;
+
+/**
+ * One value in a table of entries.
+ *
+ * @param isNumber true if the message has the value as a number of JSON. Any other text may only look like a number
+ */
+public record Cell(String text, boolean isNumber) {
+
+    static Cell of(String text) {
+        return new Cell(text, false);
+    }
+}
