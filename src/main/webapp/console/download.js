@@ -1,12 +1,13 @@
 // Saves a selection as NDJSON or CSV, the oldest entry first. The node writes both. An answer that breaks off gives no file.
 
 import { call, json } from './api.js';
+import { CsvTally } from './csv-tally.js';
 import { element, number } from './page.js';
 
 /** The browser holds the file until it is complete. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
-const [QUOTE, LINE_FEED] = [34, 10];
+const LINE_FEED = 10;
 
 /** @typedef {import('./selection.js').Selection} Selection */
 
@@ -19,16 +20,15 @@ const [QUOTE, LINE_FEED] = [34, 10];
 export async function download(selection, csv, signal, report) {
   /** @type {Blob[]} */
   const parts = [];
-  let [count, bytes, isQuoted] = [csv ? -1 : 0, 0, false]; // CSV has a line of headings, and line ends inside quotes
+  const tally = csv && new CsvTally(csv);
+  let [count, bytes] = [0, 0];
   try {
     report('Downloading …');
     const answer = await call(selection.path({ ...selection.whole, ...csv }), { signal, headers: { Accept: 'application/x-ndjson' } });
     const reader = answer.body.getReader();
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
-      for (const byte of chunk.value) {
-        if (byte === QUOTE && csv) isQuoted = !isQuoted;
-        if (byte === LINE_FEED && !isQuoted) count++;
-      }
+      tally?.add(chunk.value);
+      count = tally ? tally.rows : chunk.value.reduce((lines, byte) => lines + Number(byte === LINE_FEED), count);
       parts.push(new Blob([chunk.value]));
       bytes += chunk.value.length;
       if (bytes > MAX_BYTES) {
@@ -38,9 +38,11 @@ export async function download(selection, csv, signal, report) {
       report(`Downloading … ${number.format(Math.max(0, count))} entries`);
     }
     const lacks = (await isTrimmed(selection) ? ' Older entries were trimmed.' : '') + (answer.headers.has('Log-Erased') ? ' Erased entries are left out.' : '');
+    const empty = tally?.emptyFields().join(', ');
+    const note = empty ? ` None of these entries has a value for ${empty}; check the spelling.` : '';
     const name = `${nameOf(selection)}.${csv ? 'csv' : 'ndjson'}`;
     if (count > 0) save(new Blob(parts, { type: answer.headers.get('Content-Type') }), name);
-    report((count > 0 ? `Saved ${number.format(count)} ${count === 1 ? 'entry' : 'entries'} as ${name}.` : 'No entry matches, so there is no file.') + lacks);
+    report((count > 0 ? `Saved ${number.format(count)} ${count === 1 ? 'entry' : 'entries'} as ${name}.${note}` : 'No entry matches, so there is no file.') + lacks);
   } catch (error) {
     report(signal.aborted ? 'The download was cancelled.' : `Nothing was saved: ${error.message}`);
   }

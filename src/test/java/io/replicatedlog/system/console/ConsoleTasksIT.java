@@ -245,6 +245,12 @@ class ConsoleTasksIT {
                 .startsWith("\uFEFF\"offset\",")
                 .contains("\"writer\",\"name\",\"amount\"\r\n")
                 .endsWith(",\"order-1\",\"payments\",\"'=Zoë\n\",12.50\r\n");
+
+        page.click("#download-csv");
+        page.fill("#more-fields", "amout, ,amount,nmae");
+        page.click("#decimal-comma");
+        page.click("#spreadsheet [value=confirmed]");
+        page.awaitText("#downloaded", "None of these entries has a value for amout, nmae;");
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.PageSizes;
 import io.replicatedlog.cli.calls.ReadLevel;
 import io.replicatedlog.cli.entries.ArchivedEntries;
+import io.replicatedlog.cli.entries.EmptyColumns;
 import io.replicatedlog.cli.entries.EntryOutput;
 import io.replicatedlog.cli.entries.FilterOptions;
 import io.replicatedlog.cli.entries.OutputOptions;
@@ -104,6 +105,7 @@ final class ReadEntries implements Callable<Integer> {
     Connection connection;
 
     private EntryFilter filter;
+    private EmptyColumns emptyColumns;
 
     /** Until the first entry, a reader from the start expects that older entries are trimmed. */
     private volatile boolean isAtStart;
@@ -127,6 +129,7 @@ final class ReadEntries implements Callable<Integer> {
             shell.note("No entry can match: --until is the end of the range, and must be later than --since");
         }
         filter = checked(conditions::filter);
+        emptyColumns = checked(() -> form.emptyColumns(shell));
         try (EntryOutput output = checked(() -> form.open(shell))) {
             shell.ending().reached(() -> progress(output.out()));
             if (backup == null) {
@@ -134,7 +137,7 @@ final class ReadEntries implements Callable<Integer> {
             } else {
                 readBackup(output);
             }
-            output.flush();
+            flushAndNoteColumns(output);
             if (filter.isSearch() && output.out().writtenMark().isEmpty()) {
                 shell.note(conditions.noMatch());
             }
@@ -180,7 +183,8 @@ final class ReadEntries implements Callable<Integer> {
                 from.equals("start") ? 0 : Long.parseLong(from),
                 since == null ? Long.MIN_VALUE : since.toInstant().toEpochMilli(),
                 until == null ? Long.MAX_VALUE : until.toInstant().toEpochMilli());
-        ArchivedEntries entries = new ArchivedEntries(Optional.ofNullable(streams), selection, filter, output::write);
+        ArchivedEntries entries =
+                new ArchivedEntries(Optional.ofNullable(streams), selection, filter, entry -> write(entry, output));
         entries.read(backup, shell::note, output::begin);
         noteErased(entries.lacksErased(), output);
     }
@@ -273,7 +277,7 @@ final class ReadEntries implements Callable<Integer> {
                     noteErased(true, output);
                 }
                 Thread.sleep(FLUSH_PERIOD_MS);
-                output.flush();
+                flushAndNoteColumns(output);
                 if (watch.isReaderGone()) {
                     throw new Lines.ReaderGone();
                 }
@@ -292,19 +296,32 @@ final class ReadEntries implements Callable<Integer> {
         }
     }
 
-    private static void write(FeedEvent.Entry entry, EntryOutput output) {
+    private void write(FeedEvent.Entry entry, EntryOutput output) {
         Entry.Kind kind =
                 entry.erased() ? Entry.Kind.ERASED : entry.erasure() ? Entry.Kind.ERASURE : Entry.Kind.MESSAGE;
-        output.write(new Entry(
-                entry.offset(),
-                entry.epoch(),
-                entry.timestamp(),
-                0,
-                "",
-                entry.stream(),
-                0,
-                entry.message(),
-                kind,
-                entry.by()));
+        write(
+                new Entry(
+                        entry.offset(),
+                        entry.epoch(),
+                        entry.timestamp(),
+                        0,
+                        "",
+                        entry.stream(),
+                        0,
+                        entry.message(),
+                        kind,
+                        entry.by()),
+                output);
+    }
+
+    private void write(Entry entry, EntryOutput output) {
+        output.write(entry);
+        emptyColumns.add(entry);
+    }
+
+    private void flushAndNoteColumns(EntryOutput output) {
+        Optional<String> note = emptyColumns.takeNote();
+        output.flush();
+        note.ifPresent(shell::note);
     }
 }

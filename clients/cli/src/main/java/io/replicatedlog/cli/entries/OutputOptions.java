@@ -54,8 +54,7 @@ public final class OutputOptions {
             Lines out = shell.lines();
             return isJson || hasData ? new EntryOutput.JsonLines(out, hasData) : new EntryOutput.Messages(out);
         }
-        EntryColumns columns =
-                new EntryColumns(fields.stream().map(String::strip).toList(), Moments.localZone(shell));
+        EntryColumns columns = columns(shell);
         return isTable
                 ? new EntryOutput.Aligned(shell.lines(true), columns)
                 : new EntryOutput.Spreadsheet(
@@ -63,6 +62,15 @@ public final class OutputOptions {
                         columns,
                         hasDecimalComma ? Csv.DECIMAL_COMMA : Csv.DECIMAL_POINT,
                         !shell.isTerminal().test(Shell.OUT));
+    }
+
+    private EntryColumns columns(Shell shell) {
+        return new EntryColumns(fields.stream().map(String::strip).toList(), Moments.localZone(shell));
+    }
+
+    /** @throws IllegalArgumentException if a field is no path */
+    public EmptyColumns emptyColumns(Shell shell) {
+        return new EmptyColumns(fields.isEmpty() ? List.of() : columns(shell).fields());
     }
 
     /** Returns whether the output is for people, who take it for complete. */
