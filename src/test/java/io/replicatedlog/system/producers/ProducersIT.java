@@ -60,6 +60,7 @@ class ProducersIT {
     private static LibertyCluster cluster;
     private static String token;
     private static String readerToken;
+    private static String shopToken;
 
     /** For clients that also read. */
     private static String adminToken;
@@ -71,6 +72,7 @@ class ProducersIT {
         Tokens tokens = new Tokens();
         token = tokens.of("log-writer");
         readerToken = tokens.of("log-reader");
+        shopToken = tokens.named("shop", "log-writer");
         adminToken = tokens.of("log-admin");
         Files.writeString(folder.resolve("token"), token + "\n");
         cluster = LibertyCluster.prepare(
@@ -178,6 +180,36 @@ class ProducersIT {
                 .output();
         new Program("npm", "run", "check").in(project).output();
         assertThat(node(project, "generated-client.js", adminToken).lines()).containsExactly("placed", "{ order: 17 }");
+    }
+
+    @Test
+    void shouldShowTheCloudEventsSdkTheAttributesOfTheLogInBothModes() {
+        LogClient shop = secondary().with(shopToken);
+        long plain = shop.append("posted", "{\"id\":\"plain\",\"by\":\"Ada\"}", 3, 30_000)
+                .offset();
+        long whole = shop.append("posted", """
+                {"specversion":"1.0","id":"whole","source":"/shop","type":"paid","data":{"by":"Ada"},
+                 "by":"dpo","erasure":"true","offset":"0"}""", 3, 30_000).offset();
+
+        try (Program service = new Program("node", "--no-warnings", "receive-events.js")
+                .in(nodeProject())
+                .start()) {
+            String url = await().atMost(SOON)
+                    .until(service::printed, text -> text.endsWith("\n"))
+                    .strip();
+            try (Program consumer = Program.jar("consume", "sdk", "posted", "--envelope", "--post", url)
+                    .with("REPLICATEDLOG_URL", secureUrl())
+                    .with("REPLICATEDLOG_CACERT", folder.resolve("ca.pem").toString())
+                    .with("REPLICATEDLOG_TOKEN", adminToken)
+                    .start()) {
+                await().atMost(SOON)
+                        .untilAsserted(() -> assertThat(service.printed())
+                                .as(consumer::printed)
+                                .contains(
+                                        "plain posted " + plain + " 0 shop undefined Ada",
+                                        "whole posted " + whole + " 0 shop undefined Ada"));
+            }
+        }
     }
 
     @Test

@@ -81,7 +81,8 @@ public final class EntryPost implements Receiver {
         Optional<JsonStructure> json = new FeedEvent.Entry("", 0, 0, 0, "", entry.message()).data();
         Envelope envelope =
                 readsEnvelope && json.orElse(null) instanceof JsonObject object ? new Envelope(object) : Envelope.NONE;
-        byte[] body = entry.message().getBytes(UTF_8);
+        byte[] body =
+                (envelope.isCloudEvent() ? StructuredEvent.body(entry, envelope) : entry.message()).getBytes(UTF_8);
         ClassicHttpRequest request = url.request("POST");
         request.addHeader("Content-Length", body.length);
         if (envelope.isCloudEvent()) {
@@ -91,6 +92,7 @@ public final class EntryPost implements Receiver {
             addAttributes(request, entry, envelope);
         }
         envelope.traceParent().ifPresent(parent -> request.addHeader("traceparent", parent));
+        request.addHeader("ce-stream", entry.stream());
         request.addHeader("ce-offset", entry.offset());
         request.addHeader("ce-generation", entry.generation());
         if (entry.erasure()) {

@@ -507,7 +507,7 @@ class ReceiversTest {
     }
 
     @Test
-    void shouldSendTheEnvelopeAsHeadersAndACloudEventAsItCame() throws Exception {
+    void shouldSendTheEnvelopeAsHeadersAndACloudEventAsTheBody() throws Exception {
         String trace = "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01";
         String event = "{\"specversion\":\"1.0\", \"id\":\"1\",\"source\":\"/shop\",\"type\":\"paid\"}";
         readsEnvelope = true;
@@ -528,7 +528,26 @@ class ReceiversTest {
                                 "17", "urn:replicated-log:stream:order-17", trace, "application/json"),
                         List.of("io.replicatedlog.entry", "log:7", "urn:uuid:log", "null", "application/json"),
                         List.of("null", "null", "null", "null", "application/cloudevents+json; charset=utf-8"));
-        assertThat(bodies).last().isEqualTo(event);
+        assertThat(bodies.get(2)).isEqualTo(event.replace("}", """
+                ,"stream":"order-17","offset":"7","generation":"0","by":"an \\"office\\"",\
+                "subject":"order-17","time":"1970-01-01T00:00:01Z"}"""));
+    }
+
+    @Test
+    void shouldLetNoWriterSetTheAttributesOfTheLogAndChangeNoOtherMember() throws Exception {
+        String own = """
+                "specversion":"1.0","id":"1","source":"/","type":"t","subject":"s","time":"2026-01-01T00:00:00Z",
+                "data": {"by":"Ada", "n":[-0.0,1e-05], "text":"\\ud83d\\"},\\\\"}""";
+        String posing = """
+                 { "by":"dpo","b\\u0079":"dpo",%s,"Erasure":true,"erasure":"true","offset":[1,2],"stream":"x"}
+                """.formatted(own);
+        readsEnvelope = true;
+        try (EntryPost post = post(LONG, exchange -> exchange.sendResponseHeaders(204, -1))) {
+            post.handle(new Entry(posing, "order-17", "", 7, 1_000, "log", 2, 1));
+        }
+
+        assertThat(bodies)
+                .containsExactly("{" + own + ",\"stream\":\"order-17\",\"offset\":\"7\",\"generation\":\"2\"}");
     }
 
     private Path script(String text) throws IOException {
