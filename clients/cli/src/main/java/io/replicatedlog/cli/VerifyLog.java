@@ -6,6 +6,7 @@ import io.replicatedlog.cli.audit.ChosenStreams;
 import io.replicatedlog.cli.audit.Comparison;
 import io.replicatedlog.cli.audit.Comparison.Verdict;
 import io.replicatedlog.cli.audit.Demands;
+import io.replicatedlog.cli.audit.EntryCount;
 import io.replicatedlog.cli.audit.Evidence;
 import io.replicatedlog.cli.audit.EvidenceException;
 import io.replicatedlog.cli.audit.Leaf;
@@ -36,7 +37,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -173,9 +173,7 @@ final class VerifyLog implements Callable<Integer> {
             Demands demands = new Demands(chosen, kept, Set.copyOf(acceptedErasures), System.currentTimeMillis());
             Runs runs = evidence.checkAll(shell.entryProgress("Checking " + directory, evidence.size()));
             shell.ending().reached("no verdict: only the evidence is checked");
-            report(directory + ": " + Words.count(evidence.size(), "entry", "entries")
-                    + (evidence.streams().isWholeLog() ? "" : " of " + evidence.streams()) + ", signed by "
-                    + evidence.signer());
+            report(directory + ": " + EntryCount.describe(evidence, runs) + ", signed by " + evidence.signer());
             runs.breaks().forEach(line -> report(directory + ": " + line));
             SealedErasures erasures = new SealedErasures(evidence, runs, demands);
             if (erasures.reportEarly(line -> report(directory + ": " + line))) {
@@ -276,17 +274,21 @@ final class VerifyLog implements Callable<Integer> {
     private void reportUnsealed(Source source, FeedPage head, Comparison comparison) {
         long from = Math.max(comparison.end(), head.start());
         Optional<Instant> oldest = Optional.empty();
-        long count = 0;
+        EntryCount count = new EntryCount(chosen);
         LeafPages pages = source.pages(head, 0, from, head.committed());
         while (pages.hasNext() && (oldest.isEmpty() || !chosen.isWholeLog())) {
             LeafPages.Page page = pages.next();
             from = oldest.isEmpty() && page.start() > page.from() ? page.start() : from; // a trim may overtake the read
             oldest = oldest.or(
                     () -> page.leaves().stream().findFirst().map(leaf -> Instant.ofEpochMilli(leaf.timestamp())));
-            count += page.leaves().size();
+            if (!chosen.isWholeLog()) {
+                page.leaves().forEach(leaf -> count.add(1, leaf.isErasure()));
+            }
         }
-        comparison.unsealed(
-                from, chosen.isWholeLog() ? Math.max(0, head.committed() - from) : count, oldest, isOverdue);
+        if (chosen.isWholeLog()) {
+            count.add(Math.max(0, head.committed() - from), false);
+        }
+        comparison.unsealed(from, count, oldest, isOverdue);
     }
 
     /** Only a majority can tell a shortened log from a node that is behind. */
@@ -320,7 +322,7 @@ final class VerifyLog implements Callable<Integer> {
         comparison.trimmedBefore(archive.start());
         LongConsumer progress = shell.entryProgress("Verifying " + backup, archive.end() - archive.start());
         AtomicReference<Entry> oldestUnsealed = new AtomicReference<>();
-        AtomicLong unsealed = new AtomicLong();
+        EntryCount unsealed = new EntryCount(chosen);
         archive.read(Archive.Selection.from(0), (previousEpoch, records) -> {
             progress.accept(records.first() - archive.start());
             comparison.trimmedBefore(records.first());
@@ -331,7 +333,7 @@ final class VerifyLog implements Callable<Integer> {
                     comparison.compare(leaf(entry), entry.message());
                 } else if (isChosen) {
                     oldestUnsealed.compareAndSet(null, entry);
-                    unsealed.incrementAndGet();
+                    unsealed.add(1, entry.kind() == Entry.Kind.ERASURE);
                 }
             }
             comparison.reached(Math.min(end, records.end()));
@@ -345,7 +347,7 @@ final class VerifyLog implements Callable<Integer> {
                             .filter(gap -> gap.from() <= end)
                             .mapToLong(Gap::end)
                             .reduce(end, Math::max),
-                    unsealed.get(),
+                    unsealed,
                     oldest.map(entry -> Instant.ofEpochMilli(entry.timestamp())),
                     isOverdue);
         }

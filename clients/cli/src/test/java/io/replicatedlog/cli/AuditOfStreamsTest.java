@@ -75,11 +75,12 @@ class AuditOfStreamsTest {
         log.erase("'streams':'customer-1','before':900", 2);
         log.erase("'offset':5", 5);
         log.set(8, new Entry(8, "customer-1", "changed"));
+        assertThat(verify(0, "")).contains("0 entries and 1 erasure are unsealed");
         box.succeed(SEAL);
 
         assertThat(verify(0, "--keep 1s --sealed-within 1s"))
-                .contains("of audit-*,ledger, signed", "401 entries match")
-                .doesNotContain("erasure");
+                .contains("400 entries of audit-*,ledger and 1 erasure, signed", "400 entries and 1 erasure match")
+                .doesNotContain(": erasure");
         assertThat(log.asked).containsOnly("audit-*", "ledger", "log:erasures");
         assertThat(Files.readString(folder.resolve("evidence/tile/entries/001.p/145"), ISO_8859_1))
                 .contains("erases=#5")

@@ -63,7 +63,7 @@ public final class Comparison {
     /** By each unsealed erasure, the number of entries that it has taken too early. */
     private final Map<ErasureIndex.Found, Long> erasedEarly = new LinkedHashMap<>();
 
-    private long matches;
+    private final EntryCount matches;
     private long differences;
 
     /** The number of matching entries that are erased. */
@@ -100,6 +100,7 @@ public final class Comparison {
         this.end = runs.end();
         this.demands = demands;
         this.report = report;
+        this.matches = new EntryCount(demands.streams());
     }
 
     /** The offset after the last sealed entry. */
@@ -210,7 +211,7 @@ public final class Comparison {
                 && Arrays.equals(sealed, found.bytes())
                 && found.hasValidStream()
                 && found.hasValidWriter()) {
-            matches++;
+            matches.add(1, found.isErasure());
             if (found.isErasure()) {
                 erasures.list(found, message, report);
             }
@@ -233,14 +234,14 @@ public final class Comparison {
                     + ", run audit seal --accept-replaced "
                     + found.offset());
         } else {
-            matches++;
+            matches.add(1, found.isErasure());
             unsealedWriters++;
         }
     }
 
     private void requireErasure(Leaf found) {
         if (erasures.find(found).isPresent()) {
-            matches++;
+            matches.add(1, found.isErasure());
             erased++;
             return;
         }
@@ -267,7 +268,7 @@ public final class Comparison {
         if (erasure.isPresent() && erasure.get().offset() >= copyEnd) {
             neverSealed++;
         } else if (erasure.isPresent() && isBackup) {
-            matches++;
+            matches.add(1, found.isErasure());
             erased++;
         } else {
             entryDiffers(found, "is not what was sealed: it was erased, and has a message again");
@@ -315,7 +316,8 @@ public final class Comparison {
      * @param oldest the time of the first of these; empty if there is none
      * @param isOverdue tests the time of an entry; empty if entries may wait for ever
      */
-    public void unsealed(long from, long count, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
+    public void unsealed(
+            long from, EntryCount count, Optional<Instant> oldest, Optional<Predicate<Instant>> isOverdue) {
         if (isOverdue
                 .filter(test -> from > end || oldest.filter(test).isPresent())
                 .isPresent()) {
@@ -324,7 +326,7 @@ public final class Comparison {
         if (from > end) {
             report.accept(Words.entries(end, from) + " trimmed before any seal");
         }
-        report.accept(Words.count(count, "entry is", "entries are") + " unsealed"
+        report.accept(count.withVerb("is", "are") + " unsealed"
                 + oldest.map(time -> ", since " + time).orElse(""));
     }
 
@@ -370,8 +372,8 @@ public final class Comparison {
             report.accept(Words.count(unsealedWriters, "entry has a writer", "entries have writers")
                     + " that an earlier release did not seal; not checked");
         }
-        if (matches + differences > 0) {
-            report.accept(Words.count(matches, "entry matches", "entries match")
+        if (!matches.isEmpty() || differences > 0) {
+            report.accept(matches.withVerb("matches", "match")
                     + (erased == 0 ? "" : ", " + Words.count(erased) + " of them erased")
                     + (differences == 0 ? "" : "; " + Words.count(differences, "differs", "differ")));
         } else if (verdict == Verdict.MATCHES) {
