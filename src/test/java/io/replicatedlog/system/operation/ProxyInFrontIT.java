@@ -1,20 +1,29 @@
 package io.replicatedlog.system.operation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.replicatedlog.client.Credentials;
 import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +36,9 @@ class ProxyInFrontIT {
 
     private static final String NGINX = "/usr/sbin/nginx";
     private static final Duration SOON = Duration.ofMinutes(2);
+
+    /** More than a worker serves with the defaults of nginx, or of Debian. */
+    private static final int FOLLOWERS = 400;
 
     private final int nodePort = LibertyCluster.freePort();
     private final int proxyPort = LibertyCluster.freePort();
@@ -54,6 +66,8 @@ class ProxyInFrontIT {
                                 .as(() -> node.printed() + nginx.printed())
                                 .isEqualTo("200"));
                 passLargeRequestsAndEvents();
+                passTheLargestIngest();
+                passManyFollowers();
                 refuseTheRest();
                 revokeByPasting();
             } finally {
@@ -81,6 +95,39 @@ class ProxyInFrontIT {
         assertThat(run("replicated-log backup archive/")).contains("to before 8");
     }
 
+    private void passTheLargestIngest() throws IOException {
+        Files.writeString(folder.resolve("largest"), ("x".repeat(65_535) + "\n").repeat(256));
+        assertThat(status(
+                        "-H 'Content-Type: text/plain' --data-binary @largest $PROXY/api/v1/ingest/lines?split=lines"))
+                .isEqualTo("200");
+    }
+
+    private void passManyFollowers() throws IOException {
+        SSLSocketFactory sockets =
+                Credentials.trusting(folder.resolve("ca.pem")).getSocketFactory();
+        String request =
+                "GET /api/v1/streams/order-17 HTTP/1.0\r\nHost: localhost\r\nAccept: text/event-stream\r\nAuthorization: Bearer "
+                        + Files.readString(folder.resolve("token")).strip() + "\r\n\r\n";
+        List<AutoCloseable> opened = new ArrayList<>();
+        List<BufferedReader> followers = new ArrayList<>();
+        try {
+            while (followers.size() < FOLLOWERS) {
+                Socket socket = sockets.createSocket("127.0.0.1", proxyPort);
+                opened.add(socket);
+                socket.setSoTimeout((int) SOON.toMillis());
+                socket.setTcpNoDelay(true);
+                socket.getOutputStream().write(request.getBytes(UTF_8));
+                BufferedReader answer = new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+                followers.add(answer);
+                assertThat(answer.readLine()).as("follower " + followers.size()).contains(" 200");
+            }
+            run("echo shipped | replicated-log append order-17");
+            assertThat(followers).allMatch(answer -> answer.lines().anyMatch(line -> line.contains("shipped")));
+        } finally {
+            Closing.all(opened);
+        }
+    }
+
     private void refuseTheRest() {
         assertThat(status("$NODE/metrics")).isEqualTo("200");
         assertThat(status("$PROXY/metrics")).isEqualTo("404");
@@ -106,18 +153,19 @@ class ProxyInFrontIT {
                 .replace("n2:8443", "127.0.0.1:" + nodePort)
                 .replace("n3:8443", "127.0.0.1:" + LibertyCluster.freePort())
                 .replace("/etc/nginx", folder.toString());
+        assertThat(block.find()).as("the lines outside http").isTrue();
         Path configuration = Files.writeString(folder.resolve("nginx.conf"), """
                 daemon off;
                 master_process off;
                 pid nginx.pid;
-                events {}
+                %s
                 http {
                   access_log off;
                   client_body_temp_path body; proxy_temp_path proxy;
                   fastcgi_temp_path fastcgi; uwsgi_temp_path uwsgi; scgi_temp_path scgi;
                   %s
                 }
-                """.formatted(onLoopback));
+                """.formatted(block.group(1), onLoopback));
         return new Program(NGINX, "-p", folder.toString(), "-e", "stderr", "-c", configuration.toString()).start();
     }
 
