@@ -69,8 +69,8 @@ export class ConsumersView {
 
   /** @param {number} offset */
   #askSetAside(offset) {
-    this.#ask(`Set entry ${offset} aside`, `${this.#one.name} continues without this entry, and no other entry is affected. `
-      + 'The entry is listed as a failed one, so you can retry it later.', 'set-aside', { offset });
+    this.#ask(`Set entry ${offset} aside`, `${this.#one.name} continues without this entry, so later entries of its stream overtake it. `
+      + 'The entry is listed as a failed one. A retry delivers it after those entries.', 'set-aside', { offset });
   }
 
   /**

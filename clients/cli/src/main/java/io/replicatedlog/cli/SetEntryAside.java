@@ -9,7 +9,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "set-aside",
-        description = "Let a consumer continue without one entry, and keep that entry for a retry.")
+        description =
+                "Let a consumer continue without one entry, and keep that entry for a retry. Later entries of its stream overtake it.")
 final class SetEntryAside extends ConsumerCommand {
 
     @Parameters(index = "1", paramLabel = "OFFSET", description = "The entry, as consumers show names it.")
@@ -27,6 +28,9 @@ final class SetEntryAside extends ConsumerCommand {
         shell.print(
                 name + (isNew ? " continues without entry " + offset : " has set entry " + offset + " aside already")
                         + "; to deliver it again: consumers retry " + name + " " + offset);
+        if (isNew) {
+            shell.note("Later entries of its stream overtake entry " + offset + "; a retry delivers it after them");
+        }
         if (answer.containsKey("failingInstead")) {
             shell.note("Entry " + offset + " was not failing; " + name + " still fails at entry "
                     + number(answer, "failingInstead") + ". To undo this, dismiss entry " + offset
