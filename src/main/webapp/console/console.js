@@ -4,6 +4,7 @@ import { current, VIEWS } from './address.js';
 import { isForbidden, json, Refused, useToken } from './api.js';
 import { Append } from './append.js';
 import { ClusterView } from './cluster-view.js';
+import { ConsumerHealth } from './consumer-health.js';
 import { ConsumersView } from './consumers-view.js';
 import { EntriesView } from './entries-view.js';
 import { nodesOf } from './nodes.js';
@@ -23,6 +24,7 @@ let cluster = null;
 /** The last state that the primary has sent by way of this node; null if it has not answered. */
 let ofPrimary = null;
 let rights = new Rights();
+let consumers = new ConsumerHealth();
 let isAsking = false;
 let lastContact = null;
 let next = null;
@@ -52,6 +54,7 @@ function askForToken(refusal) {
   say($('token-problem'), refusal.hadToken ? `The node refuses your token. ${refusal.message}` : '');
   if (!$('token-form').hidden) return;
   cluster = null;
+  consumers = new ConsumerHealth(); // the next token may read others
   route();
   $('token-form').hidden = false;
   $('token').focus();
@@ -66,6 +69,7 @@ function take(now) {
   if (before === null) route();
   show();
   askPrimary(); // does not wait: the primary may hang
+  if (now.primary && !now.readOnlyReason) consumers.refresh(rights);
   const positions = (state) => JSON.stringify(state && nodesOf(state).map(({ holds }) => holds));
   isQuiet = $('cluster-view').hidden || positions(before) === positions(now);
 }
@@ -84,7 +88,7 @@ function show() {
   const nodes = nodesOf(cluster, told);
   say($('summary'), `${host(cluster.url)} · ${cluster.logId ? `log ${cluster.logId}` : 'no log yet'} · version ${cluster.version}`);
   drawTrouble(told ?? cluster);
-  drawHealth(told ?? cluster, nodes);
+  drawHealth(told ?? cluster, nodes, consumers.summary);
   drawCaller(cluster.caller);
   appended.show(cluster, nodes);
   views.overview.draw(told ?? cluster);

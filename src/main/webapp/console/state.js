@@ -14,17 +14,22 @@ export function drawPrimary({ primary, leadership: [last], epoch, quorum, nodes,
   ].filter(Boolean).join(' · '));
 }
 
-/** Sums up the health of the cluster, for the header. */
-export function drawHealth({ primary, readOnlyReason }, nodes) {
+/**
+ * Sums up the health of the log, for the header. A problem of the nodes comes first.
+ * @param {{ primary?: string, readOnlyReason?: string }} cluster
+ * @param {{ url: string, state: string }[]} nodes
+ * @param {import('./consumer-health.js').Health | null} consumers
+ */
+export function drawHealth({ primary, readOnlyReason }, nodes, consumers) {
   const ill = nodes.filter(({ state }) => state === 'bad' || state === 'warn');
-  const isKnown = nodes.every(({ state }) => state !== 'unknown');
-  const text = !primary ? 'No primary' : readOnlyReason ? 'Read-only'
-    : ill.length > 0 ? `${ill.map(({ url }) => host(url)).join(', ')} ${ill.length === 1 ? 'is' : 'are'} not healthy` : isKnown ? 'Healthy' : 'Checking …';
-  showHealth(!primary || readOnlyReason ? 'bad' : ill.length > 0 ? 'warn' : isKnown ? 'good' : 'soft', text);
+  const isKnown = consumers && nodes.every(({ state }) => state !== 'unknown');
+  if (!primary || readOnlyReason) showHealth({ state: 'bad', text: primary ? 'Read-only' : 'No primary' });
+  else if (ill.length > 0) showHealth({ state: 'warn', text: `${ill.map(({ url }) => host(url)).join(', ')} ${ill.length === 1 ? 'is' : 'are'} not healthy` });
+  else showHealth(isKnown ? consumers : { state: 'soft', text: 'Checking …' });
 }
 
-function showHealth(state, text) {
-  Object.assign($('health'), { className: state, hidden: false });
+function showHealth({ state, text, href = '#cluster', title = '' }) {
+  Object.assign($('health'), { className: state, hidden: false, href, title });
   say($('health'), text);
 }
 
@@ -43,7 +48,7 @@ export function drawLost(error, cluster, since) {
   const told = since ? ` since ${since.toLocaleTimeString()}; the page shows the state of that time` : '';
   const why = `with this node${told}${error instanceof Refused ? ` (${error.message})` : ''}`;
   warn('No contact', why, (cluster?.members ?? []).filter((other) => other !== cluster.url));
-  showHealth('bad', 'No contact');
+  showHealth({ state: 'bad', text: 'No contact' });
   document.body.classList.add('stale');
 }
 

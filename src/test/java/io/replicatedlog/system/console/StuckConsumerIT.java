@@ -128,6 +128,30 @@ class StuckConsumerIT {
     }
 
     @Test
+    void shouldPointToAStuckConsumerInTheStatusAndInEveryView() {
+        long bad = order("order-7", CHEQUE);
+        run("java");
+        awaitShown("Main Street");
+
+        assertThat(connected(Program.jar("status")).output())
+                .contains("Consumers with a problem: billing;", "that the token may read");
+        assertThat(connected(Program.jar("status"))
+                        .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("shop", "log-writer"))
+                        .output())
+                .contains("Consumers are not checked: the token may not read them");
+        Console console = new Console();
+        console.page.click("#to-cluster");
+        console.page.awaitText("#health", "1 consumer has a problem");
+        console.page.click("#health");
+        console.page.awaitText("#failing", CHEQUE);
+
+        console.setAside(bad);
+        service.isRepaired = true;
+        console.retry(bad);
+        console.page.awaitText("#health", "Healthy nodes");
+    }
+
+    @Test
     void shouldSayThatAnotherEntryStillFails() {
         long bad = order("order-7", CHEQUE);
         long behind = order("order-7", "paid");
@@ -348,7 +372,8 @@ class StuckConsumerIT {
         @Override
         public void setAside(long offset) {
             assertThat(command("set-aside", "billing", "" + offset).output())
-                    .startsWith("billing continues without entry " + offset);
+                    .startsWith("billing continues without entry " + offset)
+                    .contains("Later entries of its stream overtake entry " + offset);
         }
 
         @Override
@@ -383,6 +408,7 @@ class StuckConsumerIT {
                     .as("an offer for any other entry")
                     .isFalse();
             page.click("#failing .set-aside");
+            page.awaitText("#confirm", "later entries of its stream overtake it");
             page.confirm("Set entry " + offset + " aside?");
             page.awaitText("#changed", "done at");
         }

@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import io.replicatedlog.cli.audit.Words;
 import io.replicatedlog.cli.calls.AdminCalls;
 import io.replicatedlog.cli.calls.Connection;
+import io.replicatedlog.cli.calls.ConsumerHealth;
 import io.replicatedlog.cli.calls.NodeStates;
 import io.replicatedlog.cli.calls.NodeStorage;
 import io.replicatedlog.cli.calls.ShownRules;
@@ -24,7 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "status", description = "Show the nodes. Fails if the log accepts no appends, or a node has diverged.")
+@Command(
+        name = "status",
+        description =
+                "Show the nodes, and name consumers with a problem. Fails if the log accepts no appends, or a node has diverged.")
 final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
@@ -49,6 +53,7 @@ final class ShowStatus implements Callable<Integer> {
         AdminCalls.Answer best = calls.best(answers).orElseThrow(() -> AdminCalls.failure(answers));
         JsonObject state = best.body();
         NodeStates states = NodeStates.around(best, calls, connection.urls());
+        List<String> consumers = isJson || !acceptsAppends(best) ? List.of() : ConsumerHealth.lines(calls, best);
         try (Lines out = shell.lines(true)) {
             if (isJson) {
                 out.write(state.toString());
@@ -58,6 +63,7 @@ final class ShowStatus implements Callable<Integer> {
                         + text(state, "start") + ", committed " + text(state, "committed"));
                 ShownRules.lines(state).forEach(out::write);
                 erasures(states).forEach(out::write);
+                consumers.forEach(out::write);
             }
         } catch (Lines.ReaderGone e) {
             // The exit status still depends on the log.

@@ -251,6 +251,7 @@ class ProgramTest {
                 http://a  primary  healthy    9    -    <0.4.0
                 http://b  learner  unhealthy  4    5    <0.4.0   refused
                 Log L, epoch 2: start 0, committed 9
+                Consumers are not checked: that needs nodes of release 0.6.0
                 """, ""));
     }
 
@@ -302,7 +303,13 @@ class ProgramTest {
 
         assertThat(node.requests)
                 .extracting(StubNode.Request::authorization)
-                .containsExactly("Bearer first", "Bearer first", "Bearer second", "Bearer second");
+                .containsExactly(
+                        "Bearer first",
+                        "Bearer first",
+                        "Bearer first",
+                        "Bearer second",
+                        "Bearer second",
+                        "Bearer second");
         assertFailure(run("status", "--cacert", file.toString()), "is no PEM file");
     }
 

@@ -81,6 +81,7 @@ class ShownRulesTest {
 
     private void answer(String ofPrimary, String ofSecondary) {
         primary.on("/cluster/primary", 200, "{}")
+                .on("/consumers", 200, "{'consumers':[]}")
                 .on("/cluster", 200, """
                 {'role':'PRIMARY','url':'%1$s','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':0,'committed':0,
                 'members':['%1$s','%2$s'],'secondaries':[{'url':'%2$s','health':'HEALTHY','acknowledged':0,'lag':0}]%3$s}
