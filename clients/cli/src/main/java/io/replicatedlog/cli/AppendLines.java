@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import io.replicatedlog.backup.ProgressLines;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.entries.ExportedEntry;
+import io.replicatedlog.cli.entries.InputNotes;
 import io.replicatedlog.cli.entries.Receipts;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.InputLines;
@@ -133,6 +134,7 @@ final class AppendLines implements Callable<Integer> {
 
     private void send(LogClient log, Function<String, CompletableFuture<?>> target, Receipts receipts) {
         InputLines input = new InputLines(shell.in(), isJson ? ExportedEntry.maxLineBytes(maxLineBytes) : maxLineBytes);
+        InputNotes notes = new InputNotes(shell::note);
         try {
             for (String line = input.next(); line != null; line = input.next()) {
                 if (!input.hasLineEnd() && stopped.await(SIGNAL_DELAY_MS, TimeUnit.MILLISECONDS)) {
@@ -143,12 +145,20 @@ final class AppendLines implements Callable<Integer> {
                 if (number == 0) {
                     return;
                 }
+                if (isJson) {
+                    notes.checkBeginning(line); // an import refuses invalid JSON itself
+                } else {
+                    notes.check(line);
+                }
                 try {
                     target.apply(line).whenComplete((appended, failure) -> receipts.answered(number, failure));
                 } catch (RuntimeException | OutOfMemoryError e) {
                     receipts.answered(number, e);
                 }
             }
+        } catch (CommandFailure e) {
+            input.tooLongLine().ifPresent(notes::checkBeginning);
+            throw e;
         } catch (IOException e) {
             throw new CommandFailure("Cannot read the input: " + e.getMessage());
         } catch (InterruptedException e) {

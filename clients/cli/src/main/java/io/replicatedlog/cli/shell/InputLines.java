@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CharsetDecoder;
 import java.util.Arrays;
+import java.util.Optional;
 
 /** Reads lines of UTF-8 with bounded memory. Ignores a byte-order mark at the start, and a CR at the end of a line. */
 public final class InputLines {
@@ -25,6 +26,7 @@ public final class InputLines {
     private int end;
     private long number;
     private boolean hasEnd;
+    private boolean isTooLong;
 
     public InputLines(InputStream in, int maxBytes) {
         this.in = in;
@@ -66,6 +68,11 @@ public final class InputLines {
         return hasEnd;
     }
 
+    /** The beginning of the line that {@link #next} has refused for its length. */
+    public Optional<String> tooLongLine() {
+        return isTooLong ? Optional.of(line.toString(UTF_8).replaceFirst("^\uFEFF", "")) : Optional.empty();
+    }
+
     /** Collects the bytes of the next line, and returns whether a line feed follows them. */
     private boolean gather() throws IOException {
         line.reset();
@@ -89,6 +96,7 @@ public final class InputLines {
     }
 
     private CommandFailure tooLong() {
+        isTooLong = true;
         return new CommandFailure("Line " + number + " is longer than " + maxBytes + " bytes (--max-line-bytes)");
     }
 }

@@ -1,0 +1,53 @@
+package io.replicatedlog.cli.entries;
+
+import io.replicatedlog.search.JsonValues;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * Notices input that does not have one event on each line, so that a filter would miss events. Only the first such line gets a note,
+ * because the later ones mostly have the same cause. Not thread-safe.
+ */
+public final class InputNotes {
+
+    /** Unlike the bracket of a line such as {@code [INFO] started}. */
+    private static final Pattern ARRAY = Pattern.compile("\\[\\s*+($|[{\"])");
+
+    private final Consumer<String> notes;
+    private long number;
+    private boolean hasNoted;
+
+    public InputNotes(Consumer<String> notes) {
+        this.notes = notes;
+    }
+
+    /** Examines the next line. */
+    public void check(String line) {
+        checkBeginning(line);
+        if (!hasNoted && line.stripLeading().startsWith("{") && !JsonValues.isJson(line)) {
+            note("begins like JSON, but is not one valid object, so --where and --fields find nothing in it."
+                    + " Correct such lines; if objects span or share lines, pipe the input through: jq -c .");
+        }
+    }
+
+    /** Examines the next line, of which the end may be missing. */
+    public void checkBeginning(String line) {
+        number++;
+        if (hasNoted) {
+            return;
+        }
+        String text = line.strip();
+        if (text.startsWith("[") && (ARRAY.matcher(text).lookingAt() || number == 1 && JsonValues.isJson(text))) {
+            note("begins a JSON array, but append makes an entry of each line."
+                    + " For an entry of each item, pipe the input through: jq -c '.[]'");
+        } else if (text.indexOf('\r') >= 0) {
+            note("has a carriage return (CR) inside, which ends no entry."
+                    + " If the lines of the input end with CR, pipe it through: tr '\\r' '\\n'");
+        }
+    }
+
+    private void note(String finding) {
+        hasNoted = true;
+        notes.accept("Line " + number + " " + finding);
+    }
+}
