@@ -373,7 +373,7 @@ class StuckConsumerIT {
         public void setAside(long offset) {
             assertThat(command("set-aside", "billing", "" + offset).output())
                     .startsWith("billing continues without entry " + offset)
-                    .contains("Later entries of its stream overtake entry " + offset);
+                    .contains("later entries of its stream overtake it");
         }
 
         @Override

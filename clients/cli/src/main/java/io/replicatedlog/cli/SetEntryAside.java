@@ -27,10 +27,8 @@ final class SetEntryAside extends ConsumerCommand {
         boolean isNew = number(answer, "entries") > 0;
         shell.print(
                 name + (isNew ? " continues without entry " + offset : " has set entry " + offset + " aside already")
-                        + "; to deliver it again: consumers retry " + name + " " + offset);
-        if (isNew) {
-            shell.note("Later entries of its stream overtake entry " + offset + "; a retry delivers it after them");
-        }
+                        + "; later entries of its stream overtake it; to deliver it again: consumers retry " + name
+                        + " " + offset);
         if (answer.containsKey("failingInstead")) {
             shell.note("Entry " + offset + " was not failing; " + name + " still fails at entry "
                     + number(answer, "failingInstead") + ". To undo this, dismiss entry " + offset

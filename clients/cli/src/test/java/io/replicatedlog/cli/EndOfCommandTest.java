@@ -241,7 +241,7 @@ class EndOfCommandTest {
                     "",
                     Work.OUTPUT,
                     true,
-                    "committed 10",
+                    "that needs nodes of release 0.6.0",
                     "after 0 lines",
                     "the state of the log is unknown",
                     box -> {}),

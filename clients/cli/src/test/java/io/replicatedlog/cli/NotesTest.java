@@ -109,4 +109,11 @@ class NotesTest {
             assertThat(box.succeed("status --json")).hasLineCount(1);
         }
     }
+
+    @Test
+    void shouldSayThatAnEntryIsOvertakenOnceItIsSetAside() {
+        box.node.on("/consumers/c/set-aside", 200, "{'entries':1}");
+
+        assertThat(box.succeed("consumers set-aside c 9")).contains("later entries of its stream overtake it");
+    }
 }
