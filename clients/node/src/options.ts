@@ -69,7 +69,7 @@ export interface StreamInfo {
 
 /** The node selects the entries for which all conditions hold. It leaves erased entries out. */
 export interface Filter {
-  /** Values in the JSON of a message, by their paths, such as `{ 'customer.id': 17 }`. Each is compared as its text. */
+  /** Values in the JSON of a message, by their paths, such as `{ 'customer.id': 17 }`. A stored number is compared by its value, anything else as text. */
   where?: Record<string, string | number | bigint | boolean>;
   /** Texts in the message, also where JSON has escaped them. */
   contains?: string | readonly string[];

@@ -843,7 +843,7 @@ paths:
       operationId: setEntryAside
       summary: Set one entry aside
       description: >-
-        Makes an unread entry a failed one, so that the consumer continues without it. No other entry is affected, and the
+        Makes an unread entry a failed one, so that the consumer continues without it. Later entries of its stream overtake it, and the
         generation stays. The token must also read the streams of the consumer.
       parameters:
         - $ref: "#/components/parameters/consumer"
@@ -1503,7 +1503,8 @@ components:
       name: where
       in: query
       description: >-
-        Only entries whose JSON has a value at a path, such as type=refunded or customer.id=17. All conditions must hold. With a filter,
+        Only entries whose JSON has a value at a path, such as type=refunded or customer.id=17. A number is compared by its value.
+        All conditions must hold. With a filter,
         only committed entries count, and a page may be empty although more follows
       schema: { type: array, maxItems: 16, items: { type: string } }
     contains:

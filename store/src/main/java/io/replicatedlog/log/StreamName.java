@@ -38,9 +38,4 @@ public final class StreamName {
     public static boolean isOfConsumer(String text) {
         return text.startsWith(OF_CONSUMERS.get(0)) || text.startsWith(OF_CONSUMERS.get(1));
     }
-
-    /** Returns whether a text is a valid {@link StreamPattern}. */
-    public static boolean isPattern(String text) {
-        return StreamPattern.of(text).isValid();
-    }
 }

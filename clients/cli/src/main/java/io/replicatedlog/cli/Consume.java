@@ -75,7 +75,7 @@ final class Consume implements Callable<Integer> {
     @Option(
             names = "--envelope",
             description =
-                    "With --post: send the message's own type, id and traceparent as headers, and a stored CloudEvent as it came.")
+                    "With --post: send the message's own type, id and traceparent as headers, and a stored CloudEvent with the log's attributes in its body.")
     boolean readsEnvelope;
 
     @Option(

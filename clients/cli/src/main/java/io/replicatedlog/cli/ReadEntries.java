@@ -23,7 +23,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.NewestPage;
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.StreamName;
+import io.replicatedlog.log.StreamPattern;
 import io.replicatedlog.search.EntryFilter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -176,7 +176,7 @@ final class ReadEntries implements Callable<Integer> {
         if (isFollowing || !connection.urls.isEmpty() || !from.matches("start|[0-9]{1,18}")) {
             throw connection.misuse("--backup cannot be combined with --follow or --url, and its --from is an offset");
         }
-        if (streams != null && !StreamName.isPattern(streams)) {
+        if (streams != null && !StreamPattern.of(streams).isValid()) {
             throw connection.misuse("STREAM must be the name of a stream, or a prefix and *");
         }
         Archive.Selection selection = new Archive.Selection(

@@ -14,7 +14,6 @@ import io.replicatedlog.cli.audit.Runs;
 import io.replicatedlog.cli.audit.SealedErasures;
 import io.replicatedlog.cli.audit.VerifierKey;
 import io.replicatedlog.cli.audit.Words;
-import io.replicatedlog.cli.calls.Age;
 import io.replicatedlog.cli.calls.Connection;
 import io.replicatedlog.cli.calls.LeafPages;
 import io.replicatedlog.cli.calls.LeafPages.Source;
@@ -27,6 +26,7 @@ import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
 import io.replicatedlog.client.LogException;
 import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ final class VerifyLog implements Callable<Integer> {
             paramLabel = "AGE",
             description =
                     "Fail if entries were trimmed that are younger than this, like 90d or 7y. For chosen streams, also if they were erased younger.")
-    String keep;
+    Age keep;
 
     @Option(
             names = "--streams",
@@ -104,7 +104,7 @@ final class VerifyLog implements Callable<Integer> {
             names = "--sealed-within",
             paramLabel = "AGE",
             description = "Fail if an entry that is older than this is not sealed, like 1h.")
-    String sealedWithin;
+    Age sealedWithin;
 
     @Option(
             names = "--verifier",
@@ -137,8 +137,11 @@ final class VerifyLog implements Callable<Integer> {
         if (differenceStatus != FINDING && (differenceStatus <= UNKNOWN || differenceStatus > MAX_STATUS)) {
             throw connection.misuse("--difference-status must be from 4 to " + MAX_STATUS);
         }
+        if (keep != null) {
+            keep.warning("--keep").ifPresent(shell::note);
+        }
         if (sealedWithin != null) {
-            Duration limit = Age.of("--sealed-within", sealedWithin, connection);
+            Duration limit = sealedWithin.duration();
             // A time in the future would never become overdue.
             isOverdue = Optional.of(
                     time -> Duration.between(time, Instant.now()).abs().compareTo(limit) > 0);
@@ -148,7 +151,7 @@ final class VerifyLog implements Callable<Integer> {
             List<String> copies = backup == null ? connection.urls() : List.of(backup.toString());
             return verify(
                     copies,
-                    Optional.ofNullable(keep).map(age -> Age.toKeep(age, connection, shell::note)),
+                    Optional.ofNullable(keep).map(Age::duration),
                     Optional.ofNullable(verifier).map(VerifierKey::ofArgument));
         } catch (ParameterException e) {
             throw e;

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.client.internal.json.MessageJson;
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -75,7 +76,7 @@ public final class AtomicAppend {
 
     /** Adds several messages of one stream, like {@link #add}. */
     public AtomicAppend addAll(String stream, List<String> more) {
-        return with(Selection.requireName(stream), more);
+        return with(NameOrPrefix.requireName(stream), more);
     }
 
     private AtomicAppend with(String stream, List<String> more) {
@@ -106,7 +107,7 @@ public final class AtomicAppend {
      */
     public AtomicAppend expect(String stream, Bookmark end) {
         Map<String, Bookmark> all = new LinkedHashMap<>(expected);
-        all.put(Selection.requireName(stream), Objects.requireNonNull(end, "end"));
+        all.put(NameOrPrefix.requireName(stream), Objects.requireNonNull(end, "end"));
         return new AtomicAppend(last, all, isInOrder);
     }
 

@@ -2,6 +2,7 @@ package io.replicatedlog.client;
 
 import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.ProblemDocument;
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -61,7 +62,7 @@ final class Decision {
         this.decision = decision;
         this.isLate = reader.timeOut();
         for (String stream : streams) {
-            entries.put(Selection.requireName(stream), new ArrayList<>());
+            entries.put(NameOrPrefix.requireName(stream), new ArrayList<>());
             next.put(stream, options.starts().getOrDefault(stream, 0L));
         }
     }

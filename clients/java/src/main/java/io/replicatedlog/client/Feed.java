@@ -58,7 +58,7 @@ public class Feed {
 
     /**
      * Returns the entries of this feed whose JSON has a value at a path, as in {@code where("customer.id", "17")}. A string, a number
-     * or a boolean is compared as its text. The node applies all filters, and leaves erased entries out. A page can then be empty
+     * is compared by its value, and a boolean as its text. The node applies all filters, and leaves erased entries out. A page can then be empty
      * although the feed {@linkplain FeedPage#hasMore has more}. Nodes before release 0.6.0 refuse a filter.
      */
     public Feed where(String path, String value) {

@@ -1,5 +1,6 @@
 package io.replicatedlog.client;
 
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,7 +36,7 @@ public class LogStream {
     LogStream(LogWriter writer, LogReader reader, String name) {
         this.writer = writer;
         this.reader = reader;
-        this.name = Selection.requireName(name);
+        this.name = NameOrPrefix.requireName(name);
     }
 
     /** For mocks, which override every method that is called. */

@@ -54,9 +54,4 @@ record Selection(String streams, String shown, String paging, boolean isStream) 
                 paging.replaceFirst(parameter + "=[0-9]+&", "") + parameter + "=" + value + "&",
                 isStream);
     }
-
-    /** @throws IllegalArgumentException if the log does not accept the name of a stream */
-    static String requireName(String name) {
-        return NameOrPrefix.requireName(name);
-    }
 }

@@ -33,19 +33,6 @@ record Assignment(String name, String streams) {
         return POSITIONS + name;
     }
 
-    static boolean isSelection(String streams) {
-        return NameOrPrefix.of(streams).isValid();
-    }
-
-    static boolean isStream(String stream) {
-        return NameOrPrefix.isName(stream);
-    }
-
-    /** @throws IllegalArgumentException if the log does not accept the name of a stream */
-    static void requireStream(String stream) {
-        NameOrPrefix.requireName(stream);
-    }
-
     String positionStream() {
         return POSITIONS + name;
     }

@@ -1,6 +1,7 @@
 package io.replicatedlog.client.consumer;
 
 import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -121,7 +122,7 @@ final class Attempt implements Delivery {
 
     @Override
     public synchronized void append(String stream, String message) {
-        Assignment.requireStream(stream);
+        NameOrPrefix.requireName(stream);
         Objects.requireNonNull(message, "message");
         if (stream.startsWith(Assignment.POSITIONS)) {
             throw new IllegalArgumentException("The stream " + stream + " is reserved for the position of a consumer");

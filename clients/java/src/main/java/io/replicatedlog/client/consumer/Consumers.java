@@ -135,7 +135,7 @@ public final class Consumers {
     }
 
     /**
-     * Makes one unread entry a failed one, so that the consumer continues without it. No other entry is affected, and the generation
+     * Makes one unread entry a failed one, so that the consumer continues without it. Later entries of its stream overtake it, and the generation
      * stays.
      */
     public void setAside(String name, long offset) {

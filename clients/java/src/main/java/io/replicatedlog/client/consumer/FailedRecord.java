@@ -9,6 +9,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.internal.json.ClientJson;
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonObjectBuilder;
@@ -43,7 +44,7 @@ record FailedRecord(String stream, long offset, Optional<String> copy) {
         return record.data()
                 .filter(JsonObject.class::isInstance)
                 .map(JsonObject.class::cast)
-                .filter(json -> Assignment.isStream(json.getString("stream", "")))
+                .filter(json -> NameOrPrefix.isName(json.getString("stream", "")))
                 .filter(json -> json.get("offset") instanceof JsonNumber)
                 .map(json -> new FailedRecord(
                         json.getString("stream"),

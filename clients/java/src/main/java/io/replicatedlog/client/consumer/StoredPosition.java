@@ -1,6 +1,7 @@
 package io.replicatedlog.client.consumer;
 
 import io.replicatedlog.client.internal.json.ClientJson;
+import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import jakarta.json.JsonArray;
 import jakarta.json.JsonArrayBuilder;
 import jakarta.json.JsonObject;
@@ -119,7 +120,7 @@ record StoredPosition(
             return initial("", 0, generation, "", Setbacks.dismissedBelow(number(json, RETRIED, offset)));
         }
         String streams = json.getString("streams", "");
-        if (!Assignment.isSelection(streams)) {
+        if (!NameOrPrefix.of(streams).isValid()) {
             throw new IllegalArgumentException("\"streams\" must be the name of a stream, or a prefix and *");
         }
         if (!json.containsKey("next")) {
