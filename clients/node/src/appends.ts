@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import type { Failure } from './connections.js';
 import { OutcomeUnknownError, RefusedError, UnavailableError } from './errors.js';
 import { FINAL_FOR_ALL_TRIES, judge, type Nodes, type Problem, Tries } from './nodes.js';
-import type { Appended } from './options.js';
+import type { Appended, CallOptions } from './options.js';
 import { CallOrder } from './order.js';
 import { clearTimeout, MAX_TIMER_MS, now, setTimeout } from './time.js';
 import type { Witness } from './witness.js';
@@ -37,6 +37,8 @@ export interface Append {
   patienceMs: number;
   signal?: AbortSignal;
 }
+
+export type Limits = Pick<Append, 'deadline' | 'patienceMs'>;
 
 interface Pending extends Append {
   /** Its number in the order of the calls. */
@@ -90,6 +92,20 @@ export class AppendQueue {
     });
   }
 
+  /** Sends an erasure in its turn. For the calls that wait behind it, each answer counts as a success. */
+  erase<T>(options: CallOptions, limits: Limits, send: (deadline: number) => Promise<T>): Promise<T> {
+    return this.order.erase(options, async () => {
+      try {
+        const erased = await send(this.#deadlineOf(limits));
+        this.#succeededAt = now();
+        return erased;
+      } catch (error) {
+        if (error instanceof RefusedError) this.#succeededAt = now();
+        throw error;
+      }
+    });
+  }
+
   async ready(): Promise<void> {
     while (this.#waiting.size >= QUEUE_APPENDS || this.#characters >= QUEUE_CHARACTERS) await new Promise<void>((wake) => this.#roomWanted.push(wake));
   }
@@ -116,7 +132,7 @@ export class AppendQueue {
   }
 
   /** A wait behind other appends does not count while those succeed. */
-  #deadlineOf({ deadline, patienceMs }: Pending): number {
+  #deadlineOf({ deadline, patienceMs }: Limits): number {
     return Math.max(deadline, this.#succeededAt + patienceMs);
   }
 

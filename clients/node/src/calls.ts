@@ -1,7 +1,7 @@
 // Single appends and pages.
 
 import { randomUUID } from 'node:crypto';
-import type { Append } from './appends.js';
+import type { Append, Limits } from './appends.js';
 import { Entry, type Stored } from './entry.js';
 import { Nodes } from './nodes.js';
 import type { AppendOptions, Filter, LogOptions } from './options.js';
@@ -73,6 +73,11 @@ export class Calls {
     return now() + timeoutMs;
   }
 
+  /** A time-out of the caller also limits the wait in the queue. */
+  limits(timeoutMs: number | undefined): Limits {
+    return { deadline: this.deadline(timeoutMs), patienceMs: timeoutMs === undefined ? this.#timeoutMs : 0 };
+  }
+
   /** Checks and encodes an append. */
   encode(values: Record<string, readonly unknown[]>, options: AppendOptions, logId = ''): Append {
     const { key, since, expect, w, timeoutMs, signal } = options;
@@ -97,8 +102,7 @@ export class Calls {
       key: used,
       hasOwnKey: key !== undefined,
       since,
-      deadline: this.deadline(timeoutMs),
-      patienceMs: timeoutMs === undefined ? this.#timeoutMs : 0,
+      ...this.limits(timeoutMs),
       signal,
     };
   }

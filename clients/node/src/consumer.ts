@@ -17,7 +17,7 @@ import {
 } from './errors.js';
 import { Warnings } from './nodes.js';
 import type { ConsumeOptions } from './options.js';
-import { type Changes, type Deletion, type Failing, HOLD, isRetrying, parse, type Position, pruned, recordsDone } from './position.js';
+import { type Changes, type Deletion, type Failing, HOLD, isRetrying, MAX_LEASE_MS, parse, type Position, pruned, recordsDone } from './position.js';
 import { clearInterval, now, pause, setInterval } from './time.js';
 import { Witness } from './witness.js';
 
@@ -74,6 +74,8 @@ export class Consumer {
   #watchedAt = -Infinity;
   /** Of the handler, since the stored position. */
   #workMs = 0;
+  /** The time that the stored position has added to the lease. */
+  #graceMs = 0;
   /** The entry that the handler has. */
   #call: { offset: number; since: number } | undefined;
   #hasProgress = false;
@@ -130,6 +132,11 @@ export class Consumer {
         await this.#store(released, undefined, RELEASE_MS).catch(() => undefined); // the lease ends anyway
       }
     }
+  }
+
+  /** Only the release of the name is left. A running handler may itself be waiting for the close. */
+  get isEnding(): boolean {
+    return this.#signal?.aborted === true && !this.#call;
   }
 
   #failure(): Record<string, string> {
@@ -225,7 +232,8 @@ export class Consumer {
 
   /** Stores the position with these changes, behind the record of a failed entry. A failure changes nothing. */
   async #store(changes: Changes = {}, record?: object, timeoutMs = REQUEST_MS): Promise<void> {
-    const own = { owner: this.#self, leaseMs: this.#leaseMs, serial: ++this.#serial, aware: this.#self, erasures: this.#hasErasures };
+    const graceMs = record ? 0 : this.#nextGraceMs();
+    const own = { owner: this.#self, leaseMs: Math.min(MAX_LEASE_MS, this.#leaseMs + graceMs), serial: ++this.#serial, aware: this.#self, erasures: this.#hasErasures };
     const position = pruned({ ...this.#position, ...own, ...changes });
     // The primary keeps errors only in memory.
     if (position.failing && position.owner) await this.calls.nodes.tell(`v1/consumers/${this.name}/errors`, this.#errors);
@@ -233,18 +241,23 @@ export class Consumer {
     const sentAt = now();
     const key = randomBytes(KEY_BYTES).toString('base64url');
     const { offset, count } = await this.#queue.add(this.calls.encode(values, { key, expect: { [this.#own]: this.#expected }, timeoutMs }, this.#witness.logId));
-    [this.#expected, this.#sentAt] = [offset + count, sentAt];
+    [this.#expected, this.#sentAt, this.#graceMs] = [offset + count, sentAt, graceMs];
     [this.#stored, this.#position, this.#hasProgress, this.#workMs] = [position, { ...position }, false, 0];
   }
 
-  /** A standby takes handled entries for unread ones until the position is stored. So that happens well within the lease. */
+  /** Little work delays the next position. A standby sees unread entries meanwhile, so the lease grows by that delay. */
+  #nextGraceMs(): number {
+    const hasLittleWork = this.#workMs > 0 && this.#workMs < (now() - this.#sentAt) / 2;
+    return hasLittleWork ? Math.max(0, Math.round(Math.min(this.#periodMs, this.#leaseMs / 2)) - MIN_PERIOD_MS) : 0;
+  }
+
   #progressDueAt(): number {
     const hasTrouble = this.#stored?.failing || this.#stored?.waiting || isRetrying(this.#stored ?? {});
-    return this.#sentAt + Math.min(hasTrouble || this.#workMs >= MUCH_WORK_MS ? MIN_PERIOD_MS : this.#periodMs, this.#leaseMs / 2);
+    return this.#sentAt + (hasTrouble || this.#workMs >= MUCH_WORK_MS ? 0 : this.#graceMs) + Math.min(MIN_PERIOD_MS, this.#leaseMs / 2);
   }
 
   #isRenewalDue(): boolean {
-    return now() >= this.#sentAt + this.#leaseMs / 2;
+    return now() >= this.#sentAt + this.#graceMs + this.#leaseMs / 3;
   }
 
   /** Waits, and ends the turn if another writer stores a position. */
@@ -283,8 +296,8 @@ export class Consumer {
 
   async #takeOver(): Promise<void> {
     const isNew = this.#stored?.owner !== this.#self;
+    this.#workMs = 0; // no grace: a person waits for the first progress after a start or an operator's change
     await this.#store({ takeOvers: 0 });
-    this.#workMs = MUCH_WORK_MS; // a person waits for the first progress after a start, or after an operator's change
     if (isNew) this.#suspectEnd = this.#expected;
   }
 
@@ -379,7 +392,7 @@ export class Consumer {
       this.#requireRunning();
       // The next owner counts these attempts if the entry ends this process.
       this.#position.attempts = isSuspect ? Math.max(2, failures + 1) : 0;
-      const isDue = this.#hasProgress && this.#workMs >= MUCH_WORK_MS && now() >= this.#progressDueAt();
+      const isDue = this.#hasProgress && now() >= this.#progressDueAt();
       if (isSuspect || this.#stored?.attempts || isDue || this.#isRenewalDue()) await this.#store();
       const failure = await this.#deliver(new Delivery(entry, generation, failures + 1), isRetried ? passed : { ...passed, inARow: 0 });
       if (!failure) return;
@@ -441,7 +454,7 @@ export class Consumer {
     await renewals.finally(() => failure ?? this.#pass(passed));
     this.#workMs += Math.max(ENTRY_WORK_MS, now() - since);
     const silenceMs = now() - this.#sentAt;
-    if (silenceMs > this.#leaseMs) {
+    if (silenceMs > this.#leaseMs + this.#graceMs) {
       this.#warnings.say(`could not renew its lease for ${Math.round(silenceMs / 1_000)} s: the handler of offset ${delivery.offset} has blocked the event loop, `
         + 'and another instance may repeat that entry. Move the work to a worker thread, or raise leaseMs');
     }

@@ -35,6 +35,7 @@ export function optionsFromEnv(): LogOptions {
 export class Log {
   readonly #calls: Calls;
   readonly #queue: AppendQueue;
+  readonly #consumers = new Map<Consumer, Promise<void>>();
 
   constructor(urls: string | string[], options: LogOptions = {}) {
     this.#calls = new Calls(urls, options);
@@ -162,9 +163,8 @@ export class Log {
 
   async #erase(selection: object, { reason = '', until, signal, timeoutMs }: EraseOptions): Promise<Erased> {
     const body = JSON.stringify({ ...selection, reason, until: until?.toISOString() });
-    const limit = timeoutMs === undefined ? undefined : this.#calls.deadline(timeoutMs);
-    const send = () => this.#calls.nodes.call<Erased>({ path: 'v1/erase', deadline: limit ?? this.#calls.deadline(), body, signal });
-    const { offset, before } = (await this.#queue.order.erase({ signal, timeoutMs }, send)).body;
+    const send = (deadline: number) => this.#calls.nodes.call<Erased>({ path: 'v1/erase', deadline, body, signal });
+    const { offset, before } = (await this.#queue.erase({ signal, timeoutMs }, this.#calls.limits(timeoutMs), send)).body;
     return { offset, before };
   }
 
@@ -191,11 +191,15 @@ export class Log {
    */
   async consume<T = unknown>(name: string, streams: string, handler: (entry: Delivery<T>) => unknown, options: ConsumeOptions = {}): Promise<void> {
     if (/GeneratorFunction/.test(Object.prototype.toString.call(handler))) throw new TypeError('A handler must not be a generator');
-    await new Consumer(this.#calls, name, streams, handler as (entry: Delivery) => unknown, options).run();
+    const consumer = new Consumer(this.#calls, name, streams, handler as (entry: Delivery) => unknown, options);
+    const run = consumer.run().finally(() => this.#consumers.delete(consumer));
+    this.#consumers.set(consumer, run);
+    await run;
   }
 
   /** Finishes the waiting appends and erasures, and closes the connections. Abort consumers first, so that they can release their names. */
   async close(): Promise<void> {
+    for (const [consumer, run] of this.#consumers) if (consumer.isEnding) await run.catch(() => undefined);
     if (this.#queue.order.hasErasures) await this.#queue.order.turn(); // a closed client would not send them
     this.#calls.nodes.isClosed = true;
     await this.#queue.finished();

@@ -2,7 +2,7 @@
 
 const STREAMS = /^((?!\.{1,2}$)[\w.~:-]{1,200}|[\w.~:-]{0,200}\*)$/;
 const NUMBER_LIMIT = 1e18;
-const MAX_LEASE_MS = 3_600_000;
+export const MAX_LEASE_MS = 3_600_000;
 
 export const HOLD = 'a command is changing it; if that command has failed, repeat it';
 

@@ -356,3 +356,21 @@ test('the close finishes an erasure', async () => {
   await Promise.all([closing.append('a', 'secret'), closing.erase('a'), closing.close()]);
   await assert.rejects(data(log.read('a')), { name: 'ErasedError' });
 });
+
+test('the wait behind answered erasures does not count', async (context) => {
+  const url = await stranger(context, (_, response) => setTimeout(() => response.end('{"offset":7,"before":7}'), 200)); // a slow node
+  const slow = new Log(url, { timeoutMs: 3_000 });
+  const answers = await Promise.all([...Array.from({ length: 20 }, () => slow.erase('b')), slow.append('a', 1)]);
+  await slow.close();
+  assert.equal(answers[20].offset, 7);
+});
+
+test('the close waits until an aborted consumer has released its name', async () => {
+  await log.append('a', 1);
+  const [closing, stop] = [Log.fromEnv(), new AbortController()];
+  await new Promise((resolve) => void closing.consume('c', 'a', () => void setImmediate(resolve), { signal: stop.signal }));
+  stop.abort();
+  await closing.close();
+  const [{ next, owner }] = await data(log.readNewest('consumer:c', { limit: 1 }));
+  assert.deepEqual([next > 0, owner], [true, undefined]);
+});

@@ -39,6 +39,20 @@ def test_an_awaited_call_does_not_overtake_a_task_that_has_not_begun(log, log_no
     assert [None if entry.erased else entry.message for entry in log.read("a")] == [None, None, "one", "two"]
 
 
+def test_the_calls_of_different_tasks_keep_the_order_in_which_they_begin(log, log_node):
+    tasks = []
+
+    async def program(log):
+        async def save(value):
+            await log.append("a", value)
+
+        await asyncio.gather(save(1), log.append("a", 2))
+        tasks.append(asyncio.create_task(save(3)))  # the close finishes it
+
+    run(log_node.url, program)
+    assert [entry.data for entry in log.read("a")] == [1, 2, 3]
+
+
 def test_a_cancelled_erasure_frees_the_appends_behind_it(log, log_node):
     async def program(log):
         first, erasure = asyncio.create_task(log.append("a", "one")), asyncio.create_task(log.erase("a"))

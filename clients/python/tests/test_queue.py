@@ -175,3 +175,22 @@ def test_a_follower_waits_for_a_renewed_token(log, proxy):
         log.append("a", 2)
 
         assert [first.data, next(follower).data] == [1, 2]
+
+
+def test_the_wait_behind_answered_erasures_does_not_count(log, proxy):
+    proxy.is_open.wait = lambda: time.sleep(0.2)  # a slow link
+
+    async def main():
+        async with AsyncLog(proxy.url, timeout=3) as slow:
+            return await asyncio.gather(*[slow.erase("b") for _ in range(20)], slow.append("a", 1), return_exceptions=True)
+
+    assert {refusal.type for refusal in asyncio.run(main())[:-1]} == {"nothing-to-erase"}
+    assert data(log) == [1]
+
+
+def test_a_consumer_stores_its_position_although_its_client_is_closed(log, log_node):
+    log.append("a", 1)
+    closing = Log(log_node.url)
+    closing.consume("c", "a", lambda entry: closing.close())
+    [last] = log.read_newest("consumer:c", 1)
+    assert last.data["next"] > 0 and "owner" not in last.data

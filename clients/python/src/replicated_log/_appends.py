@@ -7,7 +7,7 @@ from typing import Any
 
 from ._nodes import FINAL_FOR_ALL_TRIES, Answer, Failure, Nodes, Tries, judge
 from ._order import CallOrder
-from ._steps import Steps
+from ._steps import Steps, T
 from ._types import Appended, LogError, OutcomeUnknownError, RefusedError, UnavailableError
 
 # The limits of one request. A longer append has a request of its own.
@@ -24,6 +24,8 @@ KNOWN_SECONDS = 5
 
 # A node has not tried this append, because an earlier one must be repeated.
 SKIPPED = 424
+
+NOT_SENT = "Not sent: earlier calls of this client have had no answer in time"
 
 
 class Pending:
@@ -73,13 +75,14 @@ class AppendQueue:
         self.size = 0
         self.order = CallOrder()
 
-    def add(self, append: Pending) -> None:
+    def add(self, append: Pending, is_last: bool = False) -> None:
+        """A closed client still sends the last position of a consumer."""
         if self.size == 0:
             self._tries = Tries(self._nodes)
         append.number = self.order.begin()
         self.size += 1
         self._bytes += len(append.members)
-        if self._nodes.is_closed:
+        if self._nodes.is_closed and not is_last:
             self.give_up(append, "The client is closed")
         else:
             self._waiting.append(append)
@@ -89,6 +92,18 @@ class AppendQueue:
         while self._waiting and self._waiting[0].outcome is not None:
             self._waiting.popleft()
         return self._waiting[0] if self._waiting and self.order.is_held(self._waiting[0].number) else None
+
+    def erasing(self, steps: Steps[T], called: float, patience: float) -> Steps[T]:
+        """An erasure whose turn has come. As for an append, the wait has not counted while earlier calls got their answers."""
+        if time.monotonic() > max(called, self._succeeded) + patience:
+            raise UnavailableError(NOT_SENT)
+        try:
+            erased = yield from steps
+        except RefusedError:
+            self._succeeded = time.monotonic()
+            raise
+        self._succeeded = time.monotonic()
+        return erased
 
     def is_full(self) -> bool:
         return self.size >= QUEUE_APPENDS or self._bytes >= QUEUE_BYTES
@@ -217,10 +232,10 @@ class AppendQueue:
         return None
 
 
-def append_alone(nodes: Nodes, append: Pending, last_entry: str = "") -> Steps[Appended]:
+def append_alone(nodes: Nodes, append: Pending, last_entry: str = "", is_last: bool = False) -> Steps[Appended]:
     """For an append that must not wait behind others, such as the renewal of a lease."""
     queue = AppendQueue(nodes, last_entry)
-    queue.add(append)
+    queue.add(append, is_last)
     while append.outcome is None:
         if queue.seconds_left(append) > 0:
             yield from queue.attempt(append.deadline)

@@ -15,7 +15,7 @@ from ._calls import Calls, Start, Where, WriteConcern, filter_of
 from ._consumer import Consumer, Options
 from ._decisions import Decision
 from ._eager import Later, eager
-from ._event_loop import TICKETS, EventLoop
+from ._event_loop import EventLoop, Ticket
 from ._nodes import Nodes
 from ._steps import Emit, Steps, Stopped, T
 from ._types import Appended, Delivery, Entry, Erased, StreamInfo
@@ -91,7 +91,7 @@ class AsyncLog:
         Appends that wait at the same time share a request, and keep their order. The values are taken at the call.
         """
         append = self._calls.pending(values, timeout, key=key, since=since, expect=expect, w=w)
-        return self._append(next(TICKETS), append, timeout)
+        return self._append(Ticket.draw(), append, timeout)
 
     async def ready(self) -> None:
         """Waits while the queue of appends is full. Call it before each append that you start as a task."""
@@ -185,7 +185,7 @@ class AsyncLog:
         Raises TrimmedError or ErasedError if entries from there on are lost; `accept_erased` leaves erased ones out instead.
         """
         call = Decision(self._calls, [stream], {stream: start}, accept_erased, timeout)
-        return self._decide(next(TICKETS), call, call.of_one(decision), timeout)
+        return self._decide(Ticket.draw(), call, call.of_one(decision), timeout)
 
     @eager
     def decide_all(
@@ -199,17 +199,17 @@ class AsyncLog:
     ) -> Later[Appended | None]:
         """As `decide`, for up to 64 streams. `decision` gets the entries of each, and returns values as for `append_all`."""
         call = Decision(self._calls, streams, start or {}, accept_erased, timeout)
-        return self._decide(next(TICKETS), call, call.of_all(decision), timeout)
+        return self._decide(Ticket.draw(), call, call.of_all(decision), timeout)
 
     @eager
     def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Later[Erased]:
         """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
-        return self._erase(next(TICKETS), self._calls.erase({"streams": streams}, until, reason))
+        return self._erase(Ticket.draw(), self._calls.erase({"streams": streams}, until, reason))
 
     @eager
     def erase_entry(self, offset: int, reason: str = "") -> Later[Erased]:
         """Erases one message."""
-        return self._erase(next(TICKETS), self._calls.erase({"offset": offset}, None, reason))
+        return self._erase(Ticket.draw(), self._calls.erase({"offset": offset}, None, reason))
 
     def streams(self, prefix: str = "") -> AsyncIterator[StreamInfo]:
         """Yields the streams whose names start with a prefix, in the order of their names, as one node knows them."""
@@ -256,16 +256,17 @@ class AsyncLog:
     async def __aexit__(self, *_: object) -> None:
         await self.close()
 
-    async def _append(self, ticket: int, append: Pending, timeout: float | None) -> Appended:
+    async def _append(self, ticket: Ticket, append: Pending, timeout: float | None) -> Appended:
         append.deadline = self._calls.deadline(timeout)  # the caller may have kept the coroutine for a while
         return await self._here().append(append, ticket)
 
-    async def _decide(self, ticket: int, decision: Decision, steps: Steps[T], timeout: float | None) -> T:
+    async def _decide(self, ticket: Ticket, decision: Decision, steps: Steps[T], timeout: float | None) -> T:
         decision.deadline = self._calls.deadline(timeout)
         return await self._here().in_turn(ticket, steps, timeout=decision.deadline - time.monotonic())
 
-    async def _erase(self, ticket: int, steps: Steps[Erased]) -> Erased:
-        return await self._here().in_turn(ticket, steps, is_erasure=True)
+    async def _erase(self, ticket: Ticket, steps: Steps[Erased]) -> Erased:
+        self._calls.nodes.require_open()
+        return await self._here().erase(ticket, steps, self._calls.timeout)
 
     def _is_stopped(self, stop: asyncio.Event | None) -> Callable[[], bool]:
         return lambda: self._calls.nodes.is_closed or stop is not None and stop.is_set()

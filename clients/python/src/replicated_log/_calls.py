@@ -77,12 +77,12 @@ class Calls:
 
     def __init__(self, nodes: Nodes, timeout: float, to_json: ToJson | None) -> None:
         self.nodes = nodes
-        self._timeout = timeout
+        self.timeout = timeout
         self.to_json = to_json
         self.consumers: dict[object, Callable[[], dict[str, str]]] = {}  # gives the present failure of each running one
 
     def deadline(self, timeout: float | None = None) -> float:
-        return time.monotonic() + (self._timeout if timeout is None else timeout)
+        return time.monotonic() + (self.timeout if timeout is None else timeout)
 
     def failures(self) -> dict[str, str]:
         return {name: why for failure in list(self.consumers.values()) for name, why in failure().items()}
@@ -111,7 +111,7 @@ class Calls:
         given: dict[str, object] = {name: value for name, value in options.items() if value is not None}
         line = text_of({"timeoutMs": APPEND_MS, "key": used, "entries": entries, **given})
         append = Pending(line.encode()[1:], sum(map(len, messages.values())), used, key is not None, since)
-        append.deadline, append.patience = self.deadline(timeout), self._timeout if timeout is None else 0
+        append.deadline, append.patience = self.deadline(timeout), self.timeout if timeout is None else 0
         return append
 
     def messages(self, values: Iterable[object] | None) -> list[str]:
@@ -121,7 +121,7 @@ class Calls:
         request: dict[str, object] = {**selection, "reason": reason}
         if until is not None:
             request["until"] = _time(until)
-        answer = yield from self.nodes.call("v1/erase", self.deadline(), body=text_of(request).encode())
+        answer = yield from self.nodes.call("v1/erase", self.deadline(), body=text_of(request).encode(), outlasts_close=True)
         return Erased(answer.body["offset"], answer.body["before"])
 
     def streams(self, prefix: str) -> Steps[None]:

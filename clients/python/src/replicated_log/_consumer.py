@@ -16,7 +16,7 @@ from typing import Any, Literal
 from ._appends import append_alone
 from ._calls import PAGE_ENTRIES, POLL_MS, Calls, Page, path_of
 from ._nodes import LOGGER, HopelessError, Warnings
-from ._position import HOLD, is_retrying, parse, pruned, records_done
+from ._position import HOLD, MAX_LEASE_MS, is_retrying, parse, pruned, records_done
 from ._steps import Call, Pause, Steps, Stopped, WrongFunctionError
 from ._types import (
     ConflictError,
@@ -113,6 +113,7 @@ class Consumer:
         self._watched = float("-inf")  # when it last looked for the position of another writer
         self._has_progress = False
         self._work_ms = 0.0  # of the handler, since the stored position
+        self._grace = 0.0  # the seconds that the stored position has added to the lease
         self._suspects = 0  # so many entries below `_suspect_end` may have ended the previous owner
         self._suspect_end = 0
         self._errors: dict[str, str] = {}  # by the offset of the failing entry
@@ -235,7 +236,9 @@ class Consumer:
     def _store(self, changes: dict[str, Any] = {}, record: str = "", seconds: float = REQUEST_SECONDS) -> Steps[None]:
         """Stores the position with these changes, behind the record of a failed entry. A failure changes nothing."""
         self._serial += 1
-        own = {"owner": self._self, "leaseMs": round(self._lease * 1000), "serial": self._serial, "aware": self._self}
+        grace = 0 if record else self._next_grace()
+        lease_ms = min(MAX_LEASE_MS, round((self._lease + grace) * 1000))
+        own = {"owner": self._self, "leaseMs": lease_ms, "serial": self._serial, "aware": self._self}
         position = pruned({**self._position, **own, "erasures": self._options.erasures, **changes})
         if "failing" in position and "owner" in position:  # the primary keeps errors only in memory
             yield from self._calls.nodes.tell(f"v1/consumers/{self._name}/errors", text_of(self._errors).encode())
@@ -243,18 +246,22 @@ class Consumer:
         sent = time.monotonic()
         key = secrets.token_urlsafe(KEY_BYTES)
         append = self._calls.pending(values, seconds, key=key, expect={self._own: self._expected}, log_id=self._witness.log_id)
-        stored = yield from append_alone(self._calls.nodes, append, self._witness.last_entry)
-        self._expected, self._sent = stored.offset + stored.count, sent
+        stored = yield from append_alone(self._calls.nodes, append, self._witness.last_entry, is_last="owner" not in position)
+        self._expected, self._sent, self._grace = stored.offset + stored.count, sent, grace
         self._stored, self._position, self._has_progress, self._work_ms = position, dict(position), False, 0
 
+    def _next_grace(self) -> float:
+        """Little work delays the next position. A standby sees unread entries meanwhile, so the lease grows by that delay."""
+        has_little_work = 0 < self._work_ms / 1000 < (time.monotonic() - self._sent) / 2
+        return max(0, min(self._options.position_period, self._lease / 2) - MIN_PERIOD_SECONDS) if has_little_work else 0
+
     def _progress_due(self) -> float:
-        """A standby takes handled entries for unread ones until the position is stored. So that happens well within the lease."""
         has_trouble = "failing" in self._stored or "waiting" in self._stored or is_retrying(self._stored)
         is_urgent = has_trouble or self._work_ms >= MUCH_WORK_MS
-        return self._sent + min(MIN_PERIOD_SECONDS if is_urgent else self._options.position_period, self._lease / 2)
+        return self._sent + (0 if is_urgent else self._grace) + min(MIN_PERIOD_SECONDS, self._lease / 2)
 
     def _is_renewal_due(self) -> bool:
-        return time.monotonic() >= self._sent + self._lease / 2
+        return time.monotonic() >= self._sent + self._grace + self._lease / 3
 
     def _release(self) -> Steps[None]:
         yield from self._store(dict.fromkeys((*_OF_OWNER, "attempts")), seconds=RELEASE_SECONDS)
@@ -308,8 +315,8 @@ class Consumer:
 
     def _take_over(self) -> Steps[None]:
         is_new = self._stored.get("owner") != self._self
+        self._work_ms = 0  # no grace: a person waits for the first progress after a start or an operator's change
         yield from self._store({"takeOvers": None})
-        self._work_ms = MUCH_WORK_MS  # a person waits for the first progress after a start, or after an operator's change
         if is_new:
             self._suspect_end = self._expected
             LOGGER.info("Consumer %s is active as %s, from offset %s", self._name, self._self, self._position["next"])
@@ -416,7 +423,7 @@ class Consumer:
                 raise Stopped
             # The next owner counts these attempts if the entry ends this process.
             self._position["attempts"] = max(2, failures + 1) if is_suspect else 0
-            is_due = self._has_progress and self._work_ms >= MUCH_WORK_MS and time.monotonic() >= self._progress_due()
+            is_due = self._has_progress and time.monotonic() >= self._progress_due()
             if is_suspect or self._stored.get("attempts") or is_due or self._is_renewal_due():
                 yield from self._store()
             error = yield from self._deliver(entry, generation, failures + 1)
@@ -488,7 +495,7 @@ class Consumer:
             self._call = None
         self._work_ms += max(ENTRY_WORK_MS, 1000 * (time.monotonic() - begun))
         silence = time.monotonic() - self._sent
-        if silence > self._lease and self._interruption is None:
+        if silence > self._lease + self._grace and self._interruption is None:
             LOGGER.warning(
                 "Consumer %s could not renew its lease for %.0f s: the handler of offset %s has blocked the event loop, and "
                 "another instance may repeat that entry. Move the work to a thread, or raise `lease`",

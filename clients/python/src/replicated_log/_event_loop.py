@@ -4,19 +4,33 @@ import asyncio
 import heapq
 import inspect
 import itertools
+import time
 from collections.abc import AsyncGenerator, Callable
-from typing import Any, cast
+from typing import Any, NamedTuple, cast
 
 import httpx
 
 from . import _settings
-from ._appends import AppendQueue, Pending
+from ._appends import NOT_SENT, AppendQueue, Pending
 from ._nodes import LOGGER, Nodes
 from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn
 from ._types import Appended, OutcomeUnknownError, UnavailableError
 
-# A call draws its ticket at once, although its task may begin after that of a later call.
-TICKETS = itertools.count()
+_NUMBERS = itertools.count()
+
+
+class Ticket(NamedTuple):
+    """A call draws its ticket at once, although it may begin after a later call of the same task."""
+
+    caller: int
+    number: int
+
+    @classmethod
+    def draw(cls) -> "Ticket":
+        try:
+            return cls(id(asyncio.current_task()), next(_NUMBERS))
+        except RuntimeError:  # no loop runs in this thread
+            return cls(0, next(_NUMBERS))
 
 
 class EventLoop:
@@ -28,7 +42,7 @@ class EventLoop:
         self._queue = AppendQueue(nodes)
         self._sender: asyncio.Task[None] | None = None
         self._has_room = asyncio.Event()
-        self._arrived: list[tuple[int, Callable[[], object]]] = []  # a heap, by the ticket
+        self._arrived: dict[int, list[tuple[Ticket, Callable[[], object]]]] = {}  # a heap for each caller
         self._lifetime: AsyncGenerator[None, None] | None = None
 
     async def run(self, steps: Steps[T]) -> T:
@@ -56,7 +70,7 @@ class EventLoop:
         if isinstance(step, Turn):
             return await self._turn(step.seconds)
         if isinstance(step, Enqueue):
-            return await self.append(step.append, next(TICKETS))
+            return await self.append(step.append, Ticket.draw())
         if isinstance(step, Call):
             return await self._call(step)
         if self._lifetime is None:
@@ -83,21 +97,27 @@ class EventLoop:
             return None
         return self._turns.release
 
-    def _arrive(self, ticket: int, enter: Callable[[], object]) -> None:
+    def _arrive(self, ticket: Ticket, enter: Callable[[], object]) -> None:
         """Lets a call enter the queue once the tasks of earlier calls have begun."""
-        heapq.heappush(self._arrived, (ticket, enter))
+        heapq.heappush(self._arrived.setdefault(ticket.caller, []), (ticket, enter))
         asyncio.get_running_loop().call_soon(self._admit, ticket)
 
-    def _admit(self, ticket: int) -> None:
-        while self._arrived and self._arrived[0][0] <= ticket:
-            heapq.heappop(self._arrived)[1]()
+    def _admit(self, ticket: Ticket) -> None:
+        heap = self._arrived.get(ticket.caller, [])
+        while heap and heap[0][0] <= ticket:
+            heapq.heappop(heap)[1]()
+        if not heap:
+            self._arrived.pop(ticket.caller, None)
 
     async def _admit_earlier_calls(self) -> None:
-        ticket = next(TICKETS)
         await asyncio.sleep(0)
-        self._admit(ticket)
+        for caller in list(self._arrived):
+            self._admit(Ticket(caller, next(_NUMBERS)))
 
-    async def in_turn(self, ticket: int, steps: Steps[T], *, is_erasure: bool = False, timeout: float | None = None) -> T:
+    async def erase(self, ticket: Ticket, steps: Steps[T], patience: float) -> T:
+        return await self.in_turn(ticket, self._queue.erasing(steps, time.monotonic(), patience), is_erasure=True)
+
+    async def in_turn(self, ticket: Ticket, steps: Steps[T], *, is_erasure: bool = False, timeout: float | None = None) -> T:
         """Runs the steps once the earlier appends and erasures have their outcomes."""
         order, turn, number = self._queue.order, asyncio.Event(), 0
 
@@ -113,7 +133,7 @@ class EventLoop:
             try:
                 await asyncio.wait_for(turn.wait(), timeout)
             except asyncio.TimeoutError:
-                raise UnavailableError("Not sent: earlier appends of this client are still waiting") from None
+                raise UnavailableError(NOT_SENT) from None
             return await self.run(steps)
         finally:
             self._admit(ticket)
@@ -124,7 +144,7 @@ class EventLoop:
         if self._sender is None or self._sender.done():
             self._sender = asyncio.get_running_loop().create_task(self._send_all())
 
-    async def append(self, append: Pending, ticket: int) -> Appended:
+    async def append(self, append: Pending, ticket: Ticket) -> Appended:
         loop = asyncio.get_running_loop()
         settled: asyncio.Future[None] = loop.create_future()
         timer: asyncio.TimerHandle
@@ -175,7 +195,6 @@ class EventLoop:
             await self._has_room.wait()
 
     async def finish_erasures(self) -> None:
-        """A closed client would not send them."""
         await self._admit_earlier_calls()
         await self._turn_of(self._queue.order.behind_erasures())
 

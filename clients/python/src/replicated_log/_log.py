@@ -188,11 +188,11 @@ class Log:
 
     def erase(self, streams: str, reason: str = "", *, until: datetime | None = None) -> Erased:
         """Erases the messages of a stream or a prefix, or those from before a time. This cannot be undone."""
-        return self._here().erase(self._calls.erase({"streams": streams}, until, reason))
+        return self._here().erase(self._calls.erase({"streams": streams}, until, reason), self._calls.timeout)
 
     def erase_entry(self, offset: int, reason: str = "") -> Erased:
         """Erases one message."""
-        return self._here().erase(self._calls.erase({"offset": offset}, None, reason))
+        return self._here().erase(self._calls.erase({"offset": offset}, None, reason), self._calls.timeout)
 
     def streams(self, prefix: str = "") -> Iterator[StreamInfo]:
         """Yields the streams whose names start with a prefix, in the order of their names, as one node knows them."""
@@ -230,7 +230,7 @@ class Log:
         self._here().run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     def close(self) -> None:
-        """Closes the connections, once the waiting appends are done. Stop consumers first, so that they release their names."""
+        """Closes the connections, once the waiting appends and erasures are done. Running consumers end."""
         self._calls.nodes.is_closed = True
         self._here().close_if_due()
 

@@ -99,6 +99,10 @@ class Nodes:
         if url in self.urls:
             self.current = self.urls.index(url)
 
+    def require_open(self) -> None:
+        if self.is_closed:
+            raise HopelessError("The client is closed")
+
     def call(
         self,
         path: str,
@@ -109,6 +113,7 @@ class Nodes:
         last_entry: str = "",
         wait: float = 0,
         is_stopped: Callable[[], bool] = bool,
+        outlasts_close: bool = False,
     ) -> Steps[Answer]:
         """Reads, or posts a change that can be repeated. `wait` is the time for which the node may hold a read."""
         tries = Tries(self)
@@ -117,7 +122,7 @@ class Nodes:
             yield from tries.pause(deadline)
             if is_stopped():
                 raise Stopped
-            is_hopeless = tries.is_hopeless() or self.is_closed
+            is_hopeless = tries.is_hopeless() or self.is_closed and not outlasts_close
             if time.monotonic() >= deadline or is_hopeless:
                 if may_be_made:
                     raise OutcomeUnknownError(f"The change may be made. {tries.why()}")

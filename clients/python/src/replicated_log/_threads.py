@@ -74,12 +74,13 @@ class Threads:
             self.close_if_due()
         return append.result()
 
-    def erase(self, steps: Steps[T]) -> T:
+    def erase(self, steps: Steps[T], patience: float) -> T:
         """Keeps its place among the appends of other threads."""
+        self._nodes.require_open()
         thread = threading.get_ident()
         if thread in self._appending:  # a signal handler
             return self.run(steps)
-        order = self._queue.order
+        order, steps = self._queue.order, self._queue.erasing(steps, time.monotonic(), patience)
         with self._changed:
             number = order.begin(is_erasure=True)
             try:

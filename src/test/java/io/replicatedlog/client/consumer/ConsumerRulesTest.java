@@ -305,14 +305,14 @@ class ConsumerRulesTest {
         time.pass(61_000);
 
         assertThat(positions())
-                .hasSize(1 + 8)
+                .hasSize(1 + 12)
                 .allMatch(position -> position.owner().equals("a"));
         assertThat(owner.reports).last().asString().contains("WARNING", "60 s for its handler to acknowledge offset 1");
         assertThat(owner.rules.failure()).isPresent();
     }
 
     @ParameterizedTest
-    @CsvSource({"7, 0, 10", "30, 0, 9", "2, 0, 35", "7, 500, 35"})
+    @CsvSource({"7, 0, 10", "30, 0, 9", "2, 0, 35", "7, 250, 18", "7, 600, 70"})
     void shouldStoreProgressAfterItsPeriodOrASecondOfWork(int periodSeconds, long workMs, int stored) {
         handlerMs = workMs;
         start("a", DEFAULTS.positionPeriod(Duration.ofSeconds(periodSeconds)));

@@ -316,14 +316,17 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
             log.append("order-1", "steady");
             time.pass(1_000);
         }
-        long most = 2 + seconds * 1_000 / Math.min(7_000, leaseMs / 2);
+        long most = 3 + seconds * 1_000 / Math.min(7_000, leaseMs / 2);
         check(
                 ConsumerInvariants.THRIFTY,
                 log.end() - end - seconds <= most,
                 () -> log.entries.subList(end, log.end()).toString());
+        Arrays.stream(instances)
+                .filter(each -> each.rules.isOwner())
+                .forEach(each -> each.pausedUntilMs = time.nowMs() + leaseMs - 1_100);
         time.pass(2 * leaseMs);
         log.append("order-1", "alone");
-        time.pass(2 * leaseMs);
+        time.pass(1_100);
         check(
                 ConsumerInvariants.THRIFTY,
                 owner.equals(log.position().orElseThrow().owner()),

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -72,6 +73,16 @@ final class ScenarioRun {
                 assertThat(join(log.stream("consumer:" + words.get(1)).readAll())
                                 .entries())
                         .hasSizeBetween(Integer.parseInt(rest.get(0)), Integer.parseInt(rest.get(1)));
+            case "leases" ->
+                assertThat(join(log.stream("consumer:" + words.get(1)).readAll()).entries().stream()
+                                .map(entry -> entry.data()
+                                        .orElseThrow()
+                                        .asJsonObject()
+                                        .get("leaseMs"))
+                                .filter(Objects::nonNull)
+                                .map(Object::toString)
+                                .distinct())
+                        .isEqualTo(rest);
             case "proxy" ->
                 proxy.plan(words.get(1), words.get(2), words.size() > 3 ? Integer.parseInt(words.get(3)) : 1);
             case "paused" -> assertThat(proxy.pausedMs()).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));

@@ -147,7 +147,7 @@ class RestoredLogIT {
             long secret = node.client().append("order-7", "secret", 1, 5_000).offset();
             String noted = commands.of("erase --offset " + secret)
                     .output()
-                    .replaceFirst("(?s).*list of erasures: ([^\n]*).*", "$1");
+                    .replaceFirst("(?s).*after a restore, note:  ([^\n]*).*", "$1");
             db.sql(insert("order-1 innocent"));
             commands.outbox(db.url(), "--once").output();
 

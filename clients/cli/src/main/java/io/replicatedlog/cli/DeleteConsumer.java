@@ -34,7 +34,7 @@ final class DeleteConsumer extends ConsumerCommand {
         String streams = before.getString("streams");
         long position = number(before, "position");
         if (before.containsKey("restore")) {
-            return " at offset " + position + " of " + streams + undo + " --restore " + number(before, "restore");
+            return undo + " --restore " + number(before, "restore");
         }
         shell.note(
                 "A primary of 0.6.0 cannot restore failed entries; their records stay in " + StreamName.FAILED + name);

@@ -157,7 +157,7 @@ final class Erase implements Callable<Integer> {
         if (!isJson) {
             shell.print(done);
             if (offset != null && state.body().containsKey("logId")) {
-                shell.print("For your list of erasures: --offset " + offset + " --log-id "
+                shell.print("To repeat this erasure after a restore, note:  --offset " + offset + " --log-id "
                         + state.body().getString("logId"));
             }
             if (offset == null && answer.body().get("erased") instanceof JsonObject erased) {
@@ -207,7 +207,7 @@ final class Erase implements Callable<Integer> {
         List<String> lines = new ArrayList<>(bookkeeping());
         if (offset != null || until != null && lines.isEmpty()) {
             lines.add(
-                    "decide refuses a stream with an erased event, unless it starts at a later snapshot or accepts erased entries");
+                    "Note: a client's decide refuses a stream with an erased event, unless it starts at a later snapshot or accepts erased entries");
         }
         if (offset != null) {
             lines.add(

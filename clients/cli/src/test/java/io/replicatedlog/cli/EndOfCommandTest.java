@@ -828,7 +828,7 @@ class EndOfCommandTest {
                         "/consumers/c",
                         200,
                         "{'name':'c','problems':[],'failing':[],'retrying':false,'unread':{'count':0,'complete':true},"
-                                + place + ",'before':{" + place + "}}")
+                                + place + ",'before':{'restore':9," + place + "}}")
                 .on("/consumers/c/set-aside", 200, "{'entries':1}")
                 .on("/consumers/c/retry", 200, "{'entries':0,'mayHaveLost':false}")
                 .on("/consumers/c/dismiss", 200, "{'entries':0}")

@@ -1,6 +1,7 @@
 package io.replicatedlog.client;
 
 import io.replicatedlog.client.UnavailableException.Reason;
+import io.replicatedlog.client.internal.http.NoAnswer;
 import io.replicatedlog.client.internal.http.Nodes;
 import io.replicatedlog.client.internal.http.Reply;
 import io.replicatedlog.client.internal.json.ClientJson;
@@ -205,11 +206,27 @@ final class Appender {
             order.begin();
             unsent.hold();
         }
-        return turn.thenCompose(any -> erasure.get())
+        return turn.thenCompose(
+                        any -> erasure.get().whenComplete((erased, failure) -> stopBehind(NoAnswer.unwrap(failure))))
                 .whenComplete((any, failure) -> proceed(() -> {
                     order.end(1);
-                    unsent.release();
+                    unsent.release(nodes.time().nowMs() + limits.timeoutMs());
                 }));
+    }
+
+    /** An erasure without an answer may still arrive, and would erase the appends that wait behind it. */
+    private void stopBehind(Throwable failure) {
+        if (failure != null && !(failure instanceof RefusedException)) {
+            UnavailableException stop = new UnavailableException(
+                    Reason.EARLIER_APPEND, "Not sent, because an earlier erasure failed: " + failure, failure);
+            Runnable waiting;
+            synchronized (this) {
+                closed = limits.endsAfterFailure() ? Reason.EARLIER_APPEND : closed;
+                failUnsent(stop);
+                waiting = order.takeAll(stop);
+            }
+            waiting.run();
+        }
     }
 
     /** Returns why the pending request is late; empty if the request is not late. */

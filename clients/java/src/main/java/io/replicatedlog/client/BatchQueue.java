@@ -57,7 +57,9 @@ final class BatchQueue {
         held.add(new ArrayDeque<>());
     }
 
-    void release() {
+    /** @param deadlineMs of the released batches, whose wait does not count */
+    void release(long deadlineMs) {
+        held.element().forEach(batch -> batch.postponeDeadline(deadlineMs));
         batches.addAll(held.remove());
     }
 

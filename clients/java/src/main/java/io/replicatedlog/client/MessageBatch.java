@@ -41,7 +41,7 @@ final class MessageBatch {
     private static final int STREAM_BYTES = "{'stream':'','message':}".length();
 
     private final AppendOptions options;
-    private final long deadlineMs;
+    private long deadlineMs;
 
     /** In the order of the appends. Never changes after {@link #seal}, so a {@link Call} may read it without a lock. */
     private final List<Message> messages = new ArrayList<>();
@@ -277,6 +277,10 @@ final class MessageBatch {
 
     OptionalLong since() {
         return since;
+    }
+
+    void postponeDeadline(long untilMs) {
+        deadlineMs = Math.max(deadlineMs, untilMs);
     }
 
     long deadlineMs() {

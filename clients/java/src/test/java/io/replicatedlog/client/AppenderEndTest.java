@@ -29,7 +29,7 @@ class AppenderEndTest extends AppenderFixture {
     }
 
     @Test
-    void shouldFinishTheAppendsBehindAFailedErasureAtTheClose() {
+    void shouldFinishTheAppendsBehindASlowErasureAtTheClose() {
         CompletableFuture<Void> answer = new CompletableFuture<>();
         append("before");
         appender.inOrder(() -> answer);
@@ -39,11 +39,29 @@ class AppenderEndTest extends AppenderFixture {
         assertThat(nodes.isQuiet()).isTrue();
         assertThat(closed).isNotDone();
 
-        answer.completeExceptionally(new IOException("reset"));
-        nodes.next().stored(1);
+        nodes.advance(2 * TIMEOUT_MS);
+        answer.complete(null);
+        nodes.next().fail(new IOException("reset"));
+        nodes.awaitNext().stored(1);
 
         assertThat(behind).isCompleted();
         assertThat(closed).isCompleted();
+    }
+
+    @Test
+    void shouldFailTheCallsBehindAnErasureWithoutAnAnswer() {
+        CompletableFuture<Void> answer = new CompletableFuture<>();
+        appender.inOrder(() -> answer);
+        CompletableFuture<Appended> behind = append("behind");
+        CompletableFuture<String> second = appender.inOrder(() -> CompletableFuture.completedFuture("sent"));
+
+        answer.completeExceptionally(new IOException("reset"));
+        CompletableFuture<Appended> later = append("later");
+        nodes.next().stored(0);
+
+        assertThat(reason(behind)).isEqualTo(Reason.EARLIER_APPEND);
+        assertThat(failure(second)).hasCauseInstanceOf(UnavailableException.class);
+        assertThat(later).isCompleted();
     }
 
     @Test

@@ -84,7 +84,8 @@ public final class ConsumerOptions {
 
     /**
      * Sets how often a consumer with little work stores its position. After a crash, the next owner repeats the entries of that time. A
-     * position comes sooner after 100 entries, after a second of the handler's time, and after half of the lease. Default: 7 s.
+     * position comes sooner after 100 entries, after a second of the handler's time, and after half of the lease. A
+     * standby waits for the period, less a second, on top of the lease. Default: 7 s.
      *
      * @throws IllegalArgumentException if the time is not between 1 s and 30 s
      */
@@ -219,7 +220,7 @@ public final class ConsumerOptions {
         return values.leaseMs;
     }
 
-    /** A standby takes handled entries for unread ones until the position is stored. So that must happen well within the lease. */
+    /** The period delays a take-over, which a short lease asks to be quick. */
     long positionPeriodMs() {
         return Math.min(values.positionPeriodMs, values.leaseMs / 2);
     }

@@ -89,7 +89,7 @@ final class ConsumerRules {
     /** Set once a feed from offset 0 has begun. It reports no loss of a whole stream, so a read must look for a trim. */
     private boolean mustCheckStart;
 
-    /** The time at which this instance first sent {@link #stored}; long ago if that is not known. */
+    /** The time at which this instance first sent {@link #stored}, plus its grace; long ago if that is not known. */
     private long leaseStartMs = LONG_AGO;
 
     /** The number of appends, and the time at which the last one was first sent. */
@@ -99,6 +99,9 @@ final class ConsumerRules {
 
     /** The work of the handler since that append. */
     private long unsentWorkMs;
+
+    /** The time that this append has added to the lease. */
+    private long graceMs;
 
     private Backlog backlog;
 
@@ -228,7 +231,7 @@ final class ConsumerRules {
                 && (backlog.hasOutput() && alarm.isDue(storedSeenMs + OUTPUT_PAUSE_MS)
                         || backlog.handledEnd() > storedPlace() && isProgressDue()
                         || hasOtherRemarks() && alarm.isDue(sentMs + MIN_PERIOD_MS)
-                        || backlog.hasUnacknowledged() && alarm.isDue(leaseStartMs + options.leaseMs() / 2)
+                        || backlog.hasUnacknowledged() && alarm.isDue(leaseStartMs + options.leaseMs() / 3)
                         || lostBelow > 0
                         || !namesSuspect()
                         || isRefreshDue());
@@ -237,7 +240,20 @@ final class ConsumerRules {
     private boolean isProgressDue() {
         boolean isUrgent = unsentWorkMs >= MUCH_WORK_MS || stored.plan().isAsked();
         return isUrgent && alarm.isDue(sentMs + MIN_PERIOD_MS)
-                || alarm.isDue(leaseStartMs + options.positionPeriodMs());
+                || alarm.isDue(leaseStartMs + Math.min(MIN_PERIOD_MS, options.positionPeriodMs()));
+    }
+
+    /**
+     * An owner with little work delays its next position. A standby takes the handled entries for unread ones meanwhile, so the lease
+     * grows by that delay. A position without progress has no grace: after a start or an operator's change, a person waits for the next one.
+     */
+    private long graceAfter(Batch batch) {
+        boolean hasLittleWork = isOwner()
+                && stored.serial() > 0
+                && batch.output().isEmpty()
+                && unsentWorkMs > 0
+                && sentMs + 2 * unsentWorkMs < alarm.nowMs();
+        return hasLittleWork ? Math.max(0, options.positionPeriodMs() - MIN_PERIOD_MS) : 0;
     }
 
     private boolean hasOtherRemarks() {
@@ -288,12 +304,13 @@ final class ConsumerRules {
         List<Trouble> troubles = troubles();
         errors.send(troubles);
         serial++;
+        graceMs = graceAfter(batch);
         String position = new StoredPosition(
                         assignment.streams(),
                         backlog.isRetry() ? stored.next() : batch.next(),
                         backlog.generation(),
                         owner,
-                        options.leaseMs(),
+                        Math.min(options.leaseMs() + graceMs, ConsumerOptions.MAX_LEASE.toMillis()),
                         serial,
                         owner.isEmpty() ? 0 : attemptsIfFatal(batch),
                         setbacksAfter(batch),
@@ -302,8 +319,7 @@ final class ConsumerRules {
         Request sent = new Request(alarm.nowMs());
         request = sent;
         sentMs = alarm.nowMs();
-        // A person waits for the first progress after a start, or after an operator's change.
-        unsentWorkMs = isOwner() && stored.serial() > 0 ? 0 : MUCH_WORK_MS;
+        unsentWorkMs = 0;
         world.append(
                 batch.output(),
                 position,
@@ -472,7 +488,7 @@ final class ConsumerRules {
         storedTimestamp = timestamp;
         silence.noteNewPosition();
         // Not from the answer: a repeated request gets its old answer even after another instance has taken over.
-        leaseStartMs = isOwner() && stored.serial() == serial ? sentMs : LONG_AGO;
+        leaseStartMs = isOwner() && stored.serial() == serial ? sentMs + graceMs : LONG_AGO;
         if (stored == null) {
             restart(backlog.generation(), 0, RetryPlan.NONE);
         } else if (stored.isDeleted()) {
