@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -75,7 +76,7 @@ class BookkeepingBenchmark {
                 measure(primary, 100, 30); // warms up
                 measure(primary, 10, 60);
                 measure(primary, 1_000, 120);
-                measure(primary, 20_000, 180);
+                measure(primary, 20_000, 160);
 
                 assertThat(owners(primary.admin())).isEqualTo(owners);
             }
@@ -126,14 +127,17 @@ class BookkeepingBenchmark {
         int from = log.cluster().getInt("end");
         long events = seconds * 1_000L / everyMs;
         long startMs = System.currentTimeMillis();
-        for (int i = 1; i <= events; i++) {
-            String event = "{'sent':" + DelayPrinter.nowMicros() + ",'text':'";
+        for (long sent = 0; sent < events; ) {
+            // Events that are overdue share a request, so the rate holds on a busy machine.
+            long due = Math.min(events, Math.max(sent + 1, (System.currentTimeMillis() - startMs) / everyMs));
             DatabaseCommands.post(
                     log,
                     "append",
-                    "{'stream':'order-" + i + "','data':" + event + "x".repeat(EVENT_BYTES - event.length() - 2)
-                            + "'}}");
-            Pause.ofMs(startMs + i * everyMs - System.currentTimeMillis());
+                    LongStream.range(sent, due)
+                            .mapToObj(BookkeepingBenchmark::event)
+                            .collect(Collectors.joining(",", "{'entries':[", "]}")));
+            sent = due;
+            Pause.ofMs(startMs + sent * everyMs - System.currentTimeMillis());
         }
         System.out.printf("%d events in %d s%n", events, (System.currentTimeMillis() - startMs) / 1_000);
         Records stored = recordsOf(primary, from);
@@ -151,6 +155,11 @@ class BookkeepingBenchmark {
         assertThat(listed(log))
                 .allSatisfy(consumer ->
                         assertThat(consumer.getJsonArray("problems")).isEmpty());
+    }
+
+    private static String event(long order) {
+        String start = "{'sent':" + DelayPrinter.nowMicros() + ",'text':'";
+        return "{'stream':'order-" + order + "','data':" + start + "x".repeat(EVENT_BYTES - start.length() - 2) + "'}}";
     }
 
     private static void printDelays(String name, String printed) {

@@ -234,7 +234,9 @@ final class ConsumerSimulation implements SimulatedInstance.Network {
         time.pass(LEASE_MS);
         checkFailing(parallel > 1 ? List.of(first, second) : List.of(first));
         delivered.clear();
-
+        operator.delayMs = 100;
+        operator.dismiss(); // arrives after the next change, whose entry it must leave
+        operator.delayMs = 0;
         operator.setAside(second);
         time.pass(LEASE_MS);
         operator.retry(second);

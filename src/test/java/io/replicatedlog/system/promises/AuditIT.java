@@ -12,6 +12,7 @@ import io.replicatedlog.log.Records;
 import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.log.disk.Disk;
+import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -183,7 +184,10 @@ class AuditIT {
 
         // The other files must not remember the old end.
         Command.run("rm", "-r", node.data() + "/durable", node.data() + "/stream-index");
-        try (Disk disk = new DirectoryDisk(node.data())) {
+        try (Disk disk = new DirectoryDisk(node.data());
+                SegmentedLog log =
+                        new SegmentedLog(disk, new SegmentedLog.Limits(128 * 1024 * 1024, 0), left -> {}, true)) {
+            log.acceptLoss(); // writes a marker, without which the node would ask for a refill
             IdentityFile.open(disk, false, UUID.randomUUID())
                     .update(old -> new Identity(
                             old.node(),
