@@ -205,7 +205,7 @@ class EndOfCommandTest {
                     "c",
                     Work.CHANGE,
                     true,
-                    "--to 9",
+                    "--restore 9",
                     "c is deleted",
                     "may take effect",
                     EndOfCommandTest::storePosition),
