@@ -5,7 +5,7 @@ import type { Failure } from './connections.js';
 import { OutcomeUnknownError, RefusedError, UnavailableError } from './errors.js';
 import { FINAL_FOR_ALL_TRIES, judge, type Nodes, type Problem, Tries } from './nodes.js';
 import type { Appended, CallOptions } from './options.js';
-import { CallOrder } from './order.js';
+import { BEHIND_FAILED_ERASURE, CallOrder } from './order.js';
 import { clearTimeout, MAX_TIMER_MS, now, setTimeout } from './time.js';
 import type { Witness } from './witness.js';
 
@@ -101,9 +101,16 @@ export class AppendQueue {
         return erased;
       } catch (error) {
         if (error instanceof RefusedError) this.#succeededAt = now();
+        else this.#stopBehindErasure();
         throw error;
       }
     });
+  }
+
+  /** An erasure without an answer may still arrive, and would erase the appends that wait behind it. */
+  #stopBehindErasure(): void {
+    this.order.erasureFailed();
+    this.#waiting.forEach((pending) => this.#giveUp(pending, BEHIND_FAILED_ERASURE));
   }
 
   async ready(): Promise<void> {

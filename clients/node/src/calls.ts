@@ -60,9 +60,6 @@ export class Calls {
   readonly warn: (line: string) => void;
   readonly #timeoutMs: number;
 
-  /** Gives the present failure of each running consumer, by its name. */
-  readonly consumers = new Set<() => Record<string, string>>();
-
   constructor(urls: string | string[], options: LogOptions) {
     this.nodes = new Nodes(urls, options);
     this.warn = options.warn ?? ((line) => console.warn(line));

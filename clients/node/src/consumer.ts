@@ -121,12 +121,9 @@ export class Consumer {
   }
 
   async run(): Promise<void> {
-    const failure = () => this.#failure();
-    this.calls.consumers.add(failure);
     try {
       while (!this.#isStopped()) await this.#turn();
     } finally {
-      this.calls.consumers.delete(failure);
       if (this.#stored?.owner === this.#self) {
         const released = { owner: '', leaseMs: 0, serial: 0, aware: '', attempts: 0, waiting: '' };
         await this.#store(released, undefined, RELEASE_MS).catch(() => undefined); // the lease ends anyway
@@ -139,7 +136,8 @@ export class Consumer {
     return this.#signal?.aborted === true && !this.#call;
   }
 
-  #failure(): Record<string, string> {
+  /** Why it is held up, under its name; empty if it is not. */
+  failure(): Record<string, string> {
     const isFailing = this.#stored?.owner === this.#self && Boolean(this.#position.failing?.length);
     const callMs = this.#call ? now() - this.#call.since : 0;
     const hang = callMs > HANGING_LEASES * this.#leaseMs && `the handler of offset ${this.#call?.offset} has not returned for ${Math.round(callMs / 1_000)} s`;

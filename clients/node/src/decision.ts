@@ -36,7 +36,7 @@ export class Decider<T> {
 
   async run(decision: DecisionOfAll<T>, queue: AppendQueue): Promise<Appended | undefined> {
     const { signal } = this.options;
-    await queue.order.turn({ signal, timeoutMs: this.#deadline - now() });
+    await queue.order.turnToSend({ signal, timeoutMs: this.#deadline - now() });
     for (let conflicts = 1; ; conflicts++) {
       const end = await this.#read();
       const decided = (await decision(Object.fromEntries([...this.#streams].map(([stream, { entries }]) => [stream, [...entries]])))) ?? {};

@@ -180,7 +180,7 @@ export class Log {
 
   /** Says for each running consumer of this client why it is held up, if it is. Sends no request. */
   consumerFailures(): Record<string, string> {
-    return Object.assign({}, ...[...this.#calls.consumers].map((failure) => failure()));
+    return Object.assign({}, ...[...this.#consumers.keys()].map((consumer) => consumer.failure()));
   }
 
   /**

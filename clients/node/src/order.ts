@@ -4,6 +4,8 @@ import { UnavailableError } from './errors.js';
 import type { CallOptions } from './options.js';
 import { MAX_TIMER_MS, pause } from './time.js';
 
+export const BEHIND_FAILED_ERASURE = 'Not sent: an earlier erasure of this client has had no answer';
+
 /** An erasure waits for the earlier appends, which it must erase, and keeps the later ones back. */
 export class CallOrder {
   #next = 0;
@@ -12,6 +14,7 @@ export class CallOrder {
   readonly #open = new Set<number>();
   readonly #erasures = new Set<number>();
   readonly #waiters = new Map<number, (() => void)[]>();
+  #failedErasures = 0;
 
   /** @returns the number of a new call */
   begin(): number {
@@ -48,11 +51,23 @@ export class CallOrder {
     if (call > this.#first) throw new UnavailableError('Not sent: earlier appends of this client are still waiting');
   }
 
+  /** As `turn`, for a call that must not follow an erasure without an answer. */
+  async turnToSend(options: CallOptions, call?: number): Promise<void> {
+    const failedBefore = this.#failedErasures;
+    await this.turn(options, call);
+    if (this.#failedErasures > failedBefore) throw new UnavailableError(BEHIND_FAILED_ERASURE);
+  }
+
+  erasureFailed(): void {
+    this.#failedErasures++;
+  }
+
   async erase<T>(options: CallOptions, send: () => Promise<T>): Promise<T> {
     const call = this.begin();
     this.#erasures.add(call);
     try {
-      await this.turn(options, call);
+      await this.turnToSend(options, call);
+      options.signal?.throwIfAborted();
       return await send();
     } finally {
       this.#erasures.delete(call);

@@ -351,6 +351,16 @@ test('an aborted erasure frees the appends behind it', async () => {
   assert.deepEqual(await data(log.read('a')), ['one', 'two']);
 });
 
+test('the calls behind an erasure without an answer are not sent', async (context) => {
+  const url = await stranger(context, (request, response) => (request.url.includes('erase') ? response.destroy() : response.end('{"offset":7}')));
+  const cut = new Log(url);
+  const erasure = assert.rejects(cut.erase('a', { timeoutMs: 500 }));
+  const behind = [cut.append('a', 1), cut.decide('a', () => [2]), cut.erase('b')];
+  await Promise.all([erasure, ...behind.map((call) => assert.rejects(call, { name: 'UnavailableError', message: /earlier erasure/ }))]);
+  assert.equal((await cut.append('a', 3)).offset, 7);
+  await cut.close();
+});
+
 test('the close finishes an erasure', async () => {
   const closing = Log.fromEnv();
   await Promise.all([closing.append('a', 'secret'), closing.erase('a'), closing.close()]);

@@ -188,6 +188,33 @@ def test_the_wait_behind_answered_erasures_does_not_count(log, proxy):
     assert data(log) == [1]
 
 
+def test_the_calls_behind_an_erasure_without_an_answer_are_not_sent(log, proxy):
+    proxy.is_open.clear()
+
+    async def main():
+        async with AsyncLog(proxy.url) as client:
+            erasure = asyncio.create_task(client.erase("b"))
+            behind = asyncio.gather(client.append("a", 1), client.decide("a", lambda _: [2]), client.erase("c"), return_exceptions=True)
+            await asyncio.to_thread(proxy.has_request.wait)
+            erasure.cancel()
+            proxy.is_open.set()
+            outcomes = await behind
+            await client.append("a", 3)
+            return outcomes
+
+    assert [type(outcome) for outcome in asyncio.run(main())] == [UnavailableError] * 3
+    assert data(log) == [3]
+
+
+def test_a_thread_behind_an_erasure_without_an_answer_does_not_append(log, proxy):
+    proxy.is_open.clear()
+    with Log(proxy.url, timeout=2) as client, ThreadPoolExecutor() as threads:
+        threads.submit(client.erase, "b")
+        proxy.has_request.wait()
+        with pytest.raises(UnavailableError, match="earlier erasure"):
+            client.append("a", 1, timeout=20)
+
+
 def test_a_consumer_stores_its_position_although_its_client_is_closed(log, log_node):
     log.append("a", 1)
     closing = Log(log_node.url)

@@ -26,6 +26,7 @@ KNOWN_SECONDS = 5
 SKIPPED = 424
 
 NOT_SENT = "Not sent: earlier calls of this client have had no answer in time"
+BEHIND_FAILED_ERASURE = "Not sent: an earlier erasure of this client has had no answer"
 
 
 class Pending:
@@ -72,6 +73,7 @@ class AppendQueue:
         self._request_appends = REQUEST_APPENDS
         self._succeeded = float("-inf")
         self._bytes = 0
+        self._failed_erasures = 0
         self.size = 0
         self.order = CallOrder()
 
@@ -102,8 +104,25 @@ class AppendQueue:
         except RefusedError:
             self._succeeded = time.monotonic()
             raise
+        except (TypeError, ValueError):  # a wrong argument, so nothing is sent
+            raise
+        except BaseException:  # it may still arrive, and would erase the appends that wait behind it
+            self._failed_erasures += 1
+            self.give_up_all(BEHIND_FAILED_ERASURE)
+            raise
         self._succeeded = time.monotonic()
         return erased
+
+    def unless_erasure_fails(self, steps: Steps[T]) -> Steps[T]:
+        """For a call that begins to wait now, and must not follow an erasure without an answer."""
+        failed_before = self._failed_erasures
+
+        def checked() -> Steps[T]:
+            if self._failed_erasures > failed_before:
+                raise UnavailableError(BEHIND_FAILED_ERASURE)
+            return (yield from steps)
+
+        return checked()
 
     def is_full(self) -> bool:
         return self.size >= QUEUE_APPENDS or self._bytes >= QUEUE_BYTES

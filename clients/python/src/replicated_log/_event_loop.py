@@ -120,6 +120,7 @@ class EventLoop:
     async def in_turn(self, ticket: Ticket, steps: Steps[T], *, is_erasure: bool = False, timeout: float | None = None) -> T:
         """Runs the steps once the earlier appends and erasures have their outcomes."""
         order, turn, number = self._queue.order, asyncio.Event(), 0
+        steps = self._queue.unless_erasure_fails(steps)
 
         def enter() -> None:
             nonlocal number

@@ -82,7 +82,7 @@ class Threads:
             return self.run(steps)
         order, steps = self._queue.order, self._queue.erasing(steps, time.monotonic(), patience)
         with self._changed:
-            number = order.begin(is_erasure=True)
+            number, steps = order.begin(is_erasure=True), self._queue.unless_erasure_fails(steps)
             try:
                 self._appending.add(thread)
                 order.at_turn(number, self._changed.notify_all)
