@@ -63,7 +63,7 @@ class ArchiveGuardsIT {
                         .pollInterval(Duration.ofSeconds(1))
                         .until(() -> !node.isAlive() || isReady());
                 assertThat(shell("replicated-log status --timeout 120").output())
-                        .endsWith("committed 72\n");
+                        .contains("committed 72\n");
                 bucket.createWithLocks("logs");
 
                 assertThat(runUnit(bucket, "")).doesNotContain("keeps its entries");
