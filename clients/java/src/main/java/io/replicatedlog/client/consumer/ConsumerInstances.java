@@ -4,6 +4,9 @@ import static java.util.stream.Collectors.toMap;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.internal.http.NoAnswer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -98,10 +101,24 @@ public final class ConsumerInstances {
 
     /** Returns a unique name by which an operator finds the process. Asks no name server. */
     private static String instanceName() {
-        String host = System.getenv().getOrDefault("HOSTNAME", System.getenv().getOrDefault("COMPUTERNAME", ""));
+        String host = hostName();
         return (host.matches("\\p{Graph}{1,253}") ? host + "/" : "")
                 + ProcessHandle.current().pid() + "/"
                 + UUID.randomUUID().toString().substring(24);
+    }
+
+    /** Returns an empty text if the name is unknown. Under systemd, no variable has the name. */
+    private static String hostName() {
+        String exported =
+                System.getenv().getOrDefault("HOSTNAME", System.getenv().getOrDefault("COMPUTERNAME", ""));
+        if (!exported.isEmpty()) {
+            return exported;
+        }
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException e) {
+            return ""; // only Linux has the file
+        }
     }
 
     /**
