@@ -1,6 +1,7 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -12,12 +13,14 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.Json;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the commands and the Java program of the pages for users. */
+/** Runs the commands and the Java programs of the pages for users. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
 @OutsidePrograms
@@ -131,30 +134,75 @@ class DocumentsIT {
         assertThat(cluster.primary().client().messages("order-17")).containsExactly("placed", "paid", "shipped");
     }
 
-    /** Runs a program of the page about the Java client, with the nodes of this cluster. */
+    @Test
+    void shouldContinueTheServiceOfTheReadmeAfterARestart() throws Exception {
+        String own = "order-17 Paid[cents=1200]";
+        // Without HOSTNAME, as under systemd.
+        Program shipping = program("README.md", "Shipping").with("HOSTNAME", "");
+        try (Program service = shipping.start()) {
+            awaitOrders(service, own);
+            pay("order-18", 500);
+            awaitOrders(service, own, "order-18 Paid[cents=500]");
+            assertThat(cluster.primary()
+                            .client()
+                            .get("/api/v1/consumers/shipping")
+                            .json()
+                            .getString("owner"))
+                    .startsWith(new Program("uname", "-n").output().strip() + "/"
+                            + service.handle().pid() + "/");
+            service.terminate();
+            service.awaitStatus();
+        }
+        pay("order-19", 900);
+
+        try (Program restarted = shipping.start()) {
+            awaitOrders(restarted, "order-19 Paid[cents=900]", own); // each start appends its own event
+        }
+    }
+
+    private static void pay(String order, int cents) {
+        String event = "{\"data\":{\"type\":\"paid\",\"cents\":" + cents + "}}";
+        assertThat(cluster.primary()
+                        .client()
+                        .post("/api/v1/streams/" + order, event)
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private static void awaitOrders(Program service, String... lines) {
+        await().atMost(Duration.ofSeconds(90))
+                .untilAsserted(() -> assertThat(service.printed().lines())
+                        .as(service.printed())
+                        .filteredOn(line -> line.startsWith("order-"))
+                        .containsExactly(lines));
+    }
+
     private String run(String program, String... arguments) throws Exception {
-        String source = JAVA.matcher(Files.readString(Path.of("docs/java-client.md")))
+        return program("docs/java-client.md", program, arguments).output();
+    }
+
+    /** A Java program of a page, which uses the nodes of this cluster. */
+    private Program program(String page, String program, String... arguments) throws Exception {
+        String source = JAVA.matcher(Files.readString(Path.of(page)))
                 .results()
                 .map(code -> code.group(1))
                 .filter(code -> code.contains("public class " + program + " "))
                 .findFirst()
                 .orElseThrow();
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                String.join(
-                        File.pathSeparator,
-                        "target/replicated-log-client.jar",
-                        jarOf(Json.class),
-                        jarOf(ObjectMapper.class),
-                        jarOf(JsonFactory.class),
-                        jarOf(JsonProperty.class),
-                        jarOf(JsonProviderImpl.class)),
-                Files.writeString(elsewhere.resolve(program + ".java"), source).toString()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder java = new ProcessBuilder(command);
-        java.environment().put("REPLICATEDLOG_URL", cluster.secondary(1).url());
-        return Recipe.output(java);
+        String classPath = String.join(
+                File.pathSeparator,
+                "target/replicated-log-client.jar",
+                jarOf(Json.class),
+                jarOf(ObjectMapper.class),
+                jarOf(JsonFactory.class),
+                jarOf(JsonProperty.class),
+                jarOf(JsonProviderImpl.class));
+        List<String> command = new ArrayList<>(List.of(arguments));
+        command.add(
+                0,
+                Files.writeString(elsewhere.resolve(program + ".java"), source).toString());
+        return Program.java(classPath, command.toArray(String[]::new))
+                .with("REPLICATEDLOG_URL", cluster.secondary(1).url());
     }
 
     /** The jar of a library that the client needs outside of a Jakarta runtime. */
