@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param script for bash
  * @param output {@code …} matches any text within its line; a line that is only {@code …} matches any lines, or none
  */
-record Recipe(String script, String output) {
+public record Recipe(String script, String output) {
 
     private static final Pattern RECIPE =
             Pattern.compile("```sh\n((?:(?!```).)*)```\n\n```text\n(.*?)```", Pattern.DOTALL);
@@ -40,7 +40,7 @@ record Recipe(String script, String output) {
      *
      * @return the directory for the {@code PATH}
      */
-    static Path installProgram(Path folder) throws IOException {
+    public static Path installProgram(Path folder) throws IOException {
         Path bin = Files.createDirectory(folder.resolve("bin"));
         Path launcher = Files.writeString(bin.resolve("replicated-log"), """
                 #!/bin/sh

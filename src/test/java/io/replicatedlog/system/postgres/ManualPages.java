@@ -3,6 +3,7 @@ package io.replicatedlog.system.postgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,14 @@ final class ManualPages {
         return Files.readString(Path.of("docs/postgres.md"))
                 .split("```" + language + "\n")[1]
                 .split("```")[0];
+    }
+
+    /** The lines of the page on upgrades that migrate the tables. */
+    static List<String> migrations() throws IOException {
+        return Files.readAllLines(Path.of("docs/upgrade.md")).stream()
+                .map(String::strip)
+                .filter(line -> line.startsWith("replicated-log ") && line.contains("--print-migration"))
+                .toList();
     }
 
     /** The grants in a row of the table of roles, for a role. */

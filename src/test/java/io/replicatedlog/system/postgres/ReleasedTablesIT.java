@@ -14,6 +14,7 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
 import io.replicatedlog.system.fixture.Program;
+import io.replicatedlog.system.operation.Recipe;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
@@ -76,8 +78,8 @@ class ReleasedTablesIT {
 
     @Test
     void shouldContinueTheOutboxAndTheMirrorExactlyOnce() {
-        Db shop = load("outbox.sql");
-        Db reports = load("mirror.sql");
+        Db shop = load(recorded("outbox.sql"));
+        Db reports = load(recorded("mirror.sql"));
         assertThat(shop.sql("SELECT message FROM outbox WHERE sent_at IS NULL")).contains("sent, not marked", "unsent");
         assertThat(messages()).contains("sent, not marked", "to be erased").doesNotContain("unsent");
         shop.sql(DatabaseCommands.insert("invoice-1 new"));
@@ -117,20 +119,22 @@ class ReleasedTablesIT {
     }
 
     @Test
-    void shouldMigrateBesideAServiceAndRunningCommands() throws SQLException {
-        Db shop = load("outbox.sql");
-        Db reports = load("mirror.sql");
+    void shouldMigrateBesideAServiceAndRunningCommands(@TempDir Path folder) throws IOException, SQLException {
+        Db shop = load(recorded("outbox.sql"));
+        // The page calls its mirror "orders".
+        String renamed = Files.readString(recorded("mirror.sql")).replace("invoices", "orders");
+        Db reports = load(Files.writeString(folder.resolve("mirror.sql"), renamed));
         // Another outbox and other streams, because the tests share the log.
         shop.sql(
                 "DELETE FROM outbox WHERE sent_at IS NOT NULL OR erases; UPDATE outbox SET stream = 'migrated'; UPDATE outbox_state SET name = 'migrated'");
-        reports.sql("TRUNCATE invoices; UPDATE invoices_state SET streams = 'migrated'");
+        reports.sql("TRUNCATE orders; UPDATE orders_state SET streams = 'migrated'");
         List<String> expected = new ArrayList<>(shop.sql("SELECT message FROM outbox ORDER BY place"));
         try (DatabaseCommands commands = new DatabaseCommands(node.url());
                 Connection service = shop.connect()) {
             Program relay = commands.start(commands.of("outbox migrated --database " + shop.url()));
             Program mirror = commands.start(
-                    commands.of("mirror invoices migrated --consumer migrated --database " + reports.url()));
-            soon().until(() -> reports.sql("SELECT FROM invoices").size() == expected.size());
+                    commands.of("mirror orders migrated --consumer migrated --database " + reports.url()));
+            soon().until(() -> reports.sql("SELECT FROM orders").size() == expected.size());
             assertThat(List.of(relay.printed(), mirror.printed()))
                     .allSatisfy(notes -> assertThat(notes).containsOnlyOnce("--print-migration"));
             relay.terminate();
@@ -139,10 +143,9 @@ class ReleasedTablesIT {
             service.setAutoCommit(false);
             Postgres.run(service, DatabaseCommands.insert("migrated open during the migration"));
 
-            shop.sql(Program.jar("outbox", "--print-migration").output().repeat(2));
-            reports.sql(Program.jar("mirror", "invoices", "--print-migration")
-                    .output()
-                    .repeat(2));
+            Program migration = migrationOfThePage(folder, shop, reports);
+            migration.output();
+            migration.output(); // an operator may repeat it
             shop.sql(DatabaseCommands.insert("migrated after the migration"));
             service.commit();
 
@@ -150,9 +153,9 @@ class ReleasedTablesIT {
                             .output())
                     .doesNotContain("--print-migration");
             expected.addAll(List.of("unsent during the migration", "after the migration", "open during the migration"));
-            soon().untilAsserted(() -> assertThat(reports.sql("SELECT message FROM invoices ORDER BY log_offset"))
+            soon().untilAsserted(() -> assertThat(reports.sql("SELECT message FROM orders ORDER BY log_offset"))
                     .isEqualTo(expected));
-            assertThat(reports.one("SELECT last_entry FROM invoices_state")).contains("@");
+            assertThat(reports.one("SELECT last_entry FROM orders_state")).contains("@");
         }
     }
 
@@ -168,10 +171,23 @@ class ReleasedTablesIT {
         return db.sql(Files.readString(Path.of("src/test/released/tools/tables.sql")));
     }
 
-    private Db load(String dump) {
+    private static Program migrationOfThePage(Path folder, Db shop, Db reports) throws IOException {
+        List<String> lines = ManualPages.migrations();
+        assertThat(lines).hasSize(2);
+        return new Program("bash", "-euo", "pipefail", "-c", String.join("\n", lines))
+                .with("PATH", Recipe.installProgram(folder) + ":" + Postgres.BIN + ":" + System.getenv("PATH"))
+                .with("SHOP", shop.url())
+                .with("REPORTS", reports.url())
+                .with("PGPASSWORD", Postgres.PASSWORD);
+    }
+
+    private Path recorded(String dump) {
+        return release.file("data").resolve(dump);
+    }
+
+    private Db load(Path dump) {
         Db db = postgres.newDatabase();
-        String file = release.file("data").resolve(dump).toString();
-        postgres.client("psql", "-X", "--single-transaction", "--set=ON_ERROR_STOP=1", "-f", file, db.url())
+        postgres.client("psql", "-X", "--single-transaction", "--set=ON_ERROR_STOP=1", "-f", dump.toString(), db.url())
                 .output();
         return db;
     }
