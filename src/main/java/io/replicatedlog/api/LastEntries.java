@@ -2,7 +2,7 @@ package io.replicatedlog.api;
 
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
-import io.replicatedlog.reading.LastEntry;
+import io.replicatedlog.log.LastEntry;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -10,8 +10,6 @@ import java.util.regex.Pattern;
 
 /** The header with a {@link LastEntry}, in requests and in answers. */
 public final class LastEntries {
-    public static final String HEADER = "Log-Last-Entry";
-
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})@([0-9]{1,18})");
 
     private LastEntries() {}
@@ -22,7 +20,9 @@ public final class LastEntries {
      * @throws BadRequestProblem if the header names no entry
      */
     public static Optional<LastEntry> of(HttpServletRequest request) {
-        return Optional.ofNullable(request.getHeader(HEADER)).map(String::strip).map(LastEntries::parse);
+        return Optional.ofNullable(request.getHeader(LastEntry.HEADER))
+                .map(String::strip)
+                .map(LastEntries::parse);
     }
 
     private static LastEntry parse(String value) {
@@ -33,7 +33,7 @@ public final class LastEntries {
         if (!parts.matches()) {
             throw new BadRequestProblem(
                     ProblemType.BAD_REQUEST,
-                    HEADER
+                    LastEntry.HEADER
                             + " must be the offset and the epoch of a committed entry, such as 17@1798700000000, or \"start\"");
         }
         return new LastEntry(Long.parseLong(parts.group(1)), Long.parseLong(parts.group(2)));

@@ -1,7 +1,7 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.NotConfirmedException;
-import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.storage.Storage;
 import java.util.concurrent.CompletableFuture;

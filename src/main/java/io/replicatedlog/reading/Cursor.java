@@ -1,6 +1,7 @@
 package io.replicatedlog.reading;
 
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.reading.EntrySource.Page;

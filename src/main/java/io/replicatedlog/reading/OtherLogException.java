@@ -1,5 +1,6 @@
 package io.replicatedlog.reading;
 
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.log.ReplicatedLogException;
 import java.util.UUID;
 

@@ -1,5 +1,6 @@
 package io.replicatedlog.storage;
 
+import io.replicatedlog.identity.DivergenceFile;
 import java.util.Optional;
 import java.util.logging.Logger;
 
@@ -19,7 +20,7 @@ public final class Divergence {
 
     public Divergence(Note note) {
         this.note = note;
-        this.cause = note.load().map(String::strip).filter(text -> !text.isEmpty());
+        this.cause = note.load().flatMap(DivergenceFile::parse);
         cause.ifPresent(LOG::severe);
     }
 
@@ -33,7 +34,7 @@ public final class Divergence {
         if (cause.isEmpty()) {
             cause = Optional.of(why);
             LOG.severe(why);
-            note.store(why + "\n");
+            note.store(DivergenceFile.format(cause));
         }
     }
 
@@ -46,7 +47,7 @@ public final class Divergence {
 
     private synchronized void forget() {
         cause = Optional.empty();
-        note.store("\n");
+        note.store(DivergenceFile.format(cause));
         LOG.info("This node is no longer diverged: the primary has its committed entries");
     }
 }

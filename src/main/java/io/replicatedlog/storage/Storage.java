@@ -2,6 +2,7 @@ package io.replicatedlog.storage;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.identity.DivergenceFile;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
@@ -113,7 +114,7 @@ public final class Storage implements AutoCloseable {
         long marked = files.map(opened -> opened.log().storedCommitted()).orElse(0L);
         this.committed = new CommittedOffset(CommittedOffset.within(log, log.end(), Math.max(known, marked)));
         files.ifPresent(opened -> opened.log().storeCommitted(committed::get));
-        this.divergence = new Divergence(note(IdentityFile.DIVERGED));
+        this.divergence = new Divergence(note(DivergenceFile.NAME));
         this.lastBackup = note(BACKUP_NOTE).load().flatMap(LastBackup::parse);
     }
 

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.replicatedlog.WithoutTests;
 import io.replicatedlog.channel.ChannelClient;
 import io.replicatedlog.http.ProblemType;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.Batch;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.ws.rs.HttpMethod;
@@ -162,7 +163,7 @@ final class Operations {
                 problems.add(ProblemType.BAD_REQUEST); // for an unknown parameter, at least
             }
             if (parameters().contains("header " + LogIds.HEADER)
-                    || parameters().contains("header " + LastEntries.HEADER)) {
+                    || parameters().contains("header " + LastEntry.HEADER)) {
                 problems.add(ProblemType.LOG_REPLACED);
             }
             if (resource.isAnnotationPresent(LogIds.Checked.class)) {

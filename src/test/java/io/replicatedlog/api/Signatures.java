@@ -4,6 +4,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.replicatedlog.WithoutTests;
 import io.replicatedlog.api.append.BodyFormats;
+import io.replicatedlog.log.LastEntry;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PathParam;
@@ -70,7 +71,7 @@ public final class Signatures {
         }
         // Of the clients' requests, only reads are suspended. ReadAnswers checks the header for each.
         if (annotation instanceof Suspended) {
-            return Stream.of("header " + LastEntries.HEADER);
+            return Stream.of("header " + LastEntry.HEADER);
         }
         if (annotation instanceof QueryParam query) {
             return Stream.of("query " + query.value());

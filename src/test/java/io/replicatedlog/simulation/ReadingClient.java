@@ -2,8 +2,8 @@ package io.replicatedlog.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.protocol.Failure;
-import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.reading.ReadLevel;
 import java.util.function.LongConsumer;

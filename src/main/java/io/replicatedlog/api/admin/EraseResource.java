@@ -23,9 +23,9 @@ import io.replicatedlog.http.Query;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.log.Erasure;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.primary.Confirmations;
-import io.replicatedlog.reading.LastEntry;
 import io.replicatedlog.streams.IndexBehindException;
 import io.replicatedlog.threads.NodeThreads;
 import io.replicatedlog.time.Clock;
@@ -118,7 +118,7 @@ public class EraseResource {
     @POST
     @LimitedRoles(Scope.ERASES_SOME)
     @Consumes(MediaType.APPLICATION_JSON)
-    @Reads(headers = LastEntries.HEADER)
+    @Reads(headers = LastEntry.HEADER)
     public CompletionStage<Response> erase(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
         PrimaryClient.Request request = PrimaryClient.Request.of(headers);

@@ -1,11 +1,11 @@
 package io.replicatedlog.api.admin;
 
 import io.replicatedlog.api.Forwarder;
-import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -56,7 +56,7 @@ class PrimaryClient {
                                     HttpHeaders.CONTENT_TYPE,
                                     HttpHeaders.AUTHORIZATION,
                                     HttpHeaders.COOKIE,
-                                    LastEntries.HEADER)),
+                                    LastEntry.HEADER)),
                     headers.getHeaderString(Forwarder.FORWARDED) != null);
         }
     }

@@ -3,7 +3,6 @@ package io.replicatedlog.api.append;
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.Forwarder;
-import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
@@ -12,6 +11,7 @@ import io.replicatedlog.api.append.Submission.Item;
 import io.replicatedlog.api.append.Submission.Sender;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -56,7 +56,7 @@ public class AppendResource {
             IDEMPOTENCY_KEY,
             IDEMPOTENCY_SINCE,
             LogIds.HEADER,
-            LastEntries.HEADER,
+            LastEntry.HEADER,
             TRACE,
             "tracestate");
 
@@ -92,7 +92,7 @@ public class AppendResource {
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
-            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, LastEntries.HEADER, HttpHeaders.IF_MATCH})
+            headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, LastEntry.HEADER, HttpHeaders.IF_MATCH})
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(@Context HttpServletRequest http, InputStream body) throws IOException {
         return decodeAndSubmit("", OptionalLong.empty(), http, body);

@@ -2,7 +2,6 @@ package io.replicatedlog.api.append;
 
 import io.replicatedlog.access.Rights;
 import io.replicatedlog.api.ClientAccess;
-import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.Reads;
@@ -11,6 +10,7 @@ import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.http.RequestBodies;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.settings.NodeConfig;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -53,7 +53,7 @@ public class AppendsResource {
 
     @POST
     @Consumes(JsonBody.ND_JSON)
-    @Reads(headers = LastEntries.HEADER)
+    @Reads(headers = LastEntry.HEADER)
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> append(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {
@@ -65,7 +65,7 @@ public class AppendsResource {
 
     @POST
     @Consumes(MediaType.APPLICATION_JSON)
-    @Reads(headers = LastEntries.HEADER)
+    @Reads(headers = LastEntry.HEADER)
     @LimitedRoles(Scope.WRITES_SOME)
     public CompletionStage<Response> appendArray(
             @Context HttpHeaders headers, @Context HttpServletRequest http, InputStream body) throws IOException {

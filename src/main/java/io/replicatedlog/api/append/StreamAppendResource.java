@@ -5,12 +5,12 @@ import static io.replicatedlog.api.append.AppendResource.IDEMPOTENCY_SINCE;
 import static io.replicatedlog.api.append.AppendResource.REDIRECT;
 
 import io.replicatedlog.access.Rights;
-import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.Reads;
 import io.replicatedlog.api.StreamNames;
+import io.replicatedlog.log.LastEntry;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -44,7 +44,7 @@ public class StreamAppendResource {
                 IDEMPOTENCY_KEY,
                 IDEMPOTENCY_SINCE,
                 LogIds.HEADER,
-                LastEntries.HEADER,
+                LastEntry.HEADER,
                 HttpHeaders.IF_MATCH,
                 HttpHeaders.IF_NONE_MATCH
             })

@@ -9,7 +9,7 @@ import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.api.forward.ForwardedRequest;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.WaitingClients.Client;
-import io.replicatedlog.reading.LastEntry;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.tracing.Tracing;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -102,7 +102,7 @@ public record Submission(
     public static Submission of(Sender sender, AppendRequest request) {
         return new Submission(sender, List.of(new Item(request, null)), false, true, () -> {
             Map<String, List<String>> headers = new HashMap<>(sender.credentials());
-            sender.lastEntry().ifPresent(last -> headers.put(LastEntries.HEADER, List.of(last.toString())));
+            sender.lastEntry().ifPresent(last -> headers.put(LastEntry.HEADER, List.of(last.toString())));
             headers.put(HttpHeaders.CONTENT_TYPE, List.of(MediaType.APPLICATION_JSON));
             headers.put(
                     AppendResource.IDEMPOTENCY_KEY,

@@ -2,9 +2,9 @@ package io.replicatedlog.api.read;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.api.LastEntries;
 import io.replicatedlog.http.JsonBody;
 import io.replicatedlog.log.Entry;
+import io.replicatedlog.log.LastEntry;
 import io.replicatedlog.reading.Cursor;
 import io.replicatedlog.reading.EntrySource;
 import io.replicatedlog.reading.Excerpt;
@@ -79,7 +79,7 @@ enum ReadFormat {
         if (this == HEADERS || excerpt.source().hasGaps()) {
             response.header(START, excerpt.log().start());
         }
-        excerpt.lastEntry().ifPresent(last -> response.header(LastEntries.HEADER, last.toString()));
+        excerpt.lastEntry().ifPresent(last -> response.header(LastEntry.HEADER, last.toString()));
         if (excerpt.isTrimmed()) {
             response.header(TRIMMED, true);
         }

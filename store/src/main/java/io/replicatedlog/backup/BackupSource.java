@@ -3,6 +3,7 @@ package io.replicatedlog.backup;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.calls.ConnectionFault;
 import io.replicatedlog.calls.NodeCall;
+import io.replicatedlog.log.LastEntry;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -90,8 +91,8 @@ public record BackupSource(
         // A diverged node refuses this header, and an operator must be able to save its entries.
         if (isConfirmed && before.isPresent() && before.get().end() > 0) {
             call.header(
-                    "Log-Last-Entry",
-                    (before.get().end() - 1) + "@" + before.get().lastEpoch());
+                    LastEntry.HEADER,
+                    new LastEntry(before.get().end() - 1, before.get().lastEpoch()).toString());
         }
         if (!isConfirmed && status(call) == HttpURLConnection.HTTP_BAD_REQUEST) {
             call.close();

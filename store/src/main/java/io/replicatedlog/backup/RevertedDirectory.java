@@ -1,6 +1,6 @@
 package io.replicatedlog.backup;
 
-import io.replicatedlog.identity.CheckedText;
+import io.replicatedlog.identity.DivergenceFile;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityFile;
 import io.replicatedlog.log.disk.Disk;
@@ -33,10 +33,7 @@ public final class RevertedDirectory {
         if (identity.isSoleMember()) {
             throw new IOException("This log has no other member that could refill the node; use --new-log");
         }
-        if (disk.read(IdentityFile.DIVERGED)
-                .flatMap(CheckedText::decode)
-                .filter(text -> !text.isBlank())
-                .isPresent()) {
+        if (DivergenceFile.read(disk).isPresent()) {
             throw new IOException(
                     "This node has diverged, and no refill removes its committed entries. Follow \"A diverged node\" in docs/troubleshooting.md");
         }
@@ -71,7 +68,7 @@ public final class RevertedDirectory {
             IdentityFile.create(
                     disk, Identity.restored(fresh, log.end(), lastEpoch).withRecords(identity.recordVersion()));
             log.acceptLoss();
-            disk.delete(IdentityFile.DIVERGED);
+            disk.delete(DivergenceFile.NAME);
             disk.force();
             return log.end();
         }

@@ -26,9 +26,6 @@ public final class IdentityFile implements IdentityStore {
 
     public static final String NAME = "identity";
 
-    /** The file beside this one in which a node notes that it has committed entries that its primary lacks. */
-    public static final String DIVERGED = "diverged";
-
     /** The versions have the same lines, and differ in the records of the storage. Releases that would misread those refuse the file. */
     private static final List<String> HEADINGS_BY_RECORDS =
             List.of("replicated-log identity 5", "replicated-log identity 6", "replicated-log identity 7");

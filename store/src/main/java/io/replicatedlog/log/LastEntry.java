@@ -1,6 +1,5 @@
-package io.replicatedlog.reading;
+package io.replicatedlog.log;
 
-import io.replicatedlog.log.Log;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -9,6 +8,9 @@ import java.util.OptionalLong;
  * before them. A log whose disks were reverted keeps its id, but continues in a new epoch. So the client is a witness of the lost entries.
  */
 public record LastEntry(long offset, long epoch) {
+    /** The HTTP header, whose value is {@link #toString}. */
+    public static final String HEADER = "Log-Last-Entry";
+
     /** Before the first entry. Every log continues it. */
     public static final LastEntry START = new LastEntry(-1, 0);
 
