@@ -228,6 +228,9 @@ class PackagedClientsIT {
                     .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("reader", "log-admin"))
                     .output(page.matches("consume|.*README") ? 124 : 0);
             assertThat(output).doesNotContain("Error");
+            if (page.endsWith("README")) {
+                assertThat(output).contains("order-17 {'type': 'paid'}");
+            }
         });
     }
 
