@@ -5,12 +5,17 @@ kind: Kustomization
 resources:
   - ../../base
 
-# A variable here overrides the node.env of each node.
 configMapGenerator:
-  - name: replicated-log
+  - name: replicated-log # a variable here overrides the node.env of each node
     behavior: replace
     literals:
       - LOG_FORMAT=JSON
+  - name: replicated-log-client
+    behavior: replace
+    literals:
+      - REPLICATEDLOG_URL=https://replicated-log:8443
+      - REPLICATEDLOG_CACERT=/run/secrets/client/ca.pem
+      - REPLICATEDLOG_TOKEN_FILE=/run/secrets/client/token
 
 patches:
   - path: nodes.yaml

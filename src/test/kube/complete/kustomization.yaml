@@ -1,4 +1,4 @@
-# The small overlay with backups, tokens from a public issuer, and an image of a registry.
+# The small overlay with backups, an outbox, a mirror, tokens from a public issuer, and an image of a registry.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -7,6 +7,8 @@ resources:
 
 components:
   - ../../../../kube/components/backup
+  - ../../../../kube/components/outbox
+  - ../../../../kube/components/mirror
   - ../../../../kube/components/token-keys
 
 images:

@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -43,6 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each overlay renders, has only fields that Kubernetes knows, and has valid settings for the application. */
 @Tag("exhaustive")
@@ -52,9 +54,12 @@ class KustomizationTest {
     private static final Path MONITORED = Path.of("src", "test", "kube", "monitored");
     private static final Path COMPLETE = MONITORED.resolveSibling("complete");
     private static final Path RESTORING = MONITORED.resolveSibling("restoring");
+    private static final Path DATABASES = MONITORED.resolveSibling("databases");
     private static final Path RESTORE = OVERLAYS.resolve("restore");
     private static final Path SECURE = OVERLAYS.resolve("secure");
     private static final String NAME = "app.kubernetes.io/name";
+    private static final String OUTBOX = "replicated-log-outbox";
+    private static final String MIRROR = "replicated-log-mirror";
     private static final int PORT = 8080;
 
     private final KubernetesSerialization kubernetes = new KubernetesSerialization();
@@ -320,14 +325,17 @@ class KustomizationTest {
     }
 
     @Test
-    void shouldRunJobsWithTheImageAndRestrictionsOfTheNodesButNotWithTheirLabel() throws Exception {
+    void shouldRunCommandsWithTheImageAndRestrictionsOfTheNodesButNotWithTheirLabel() throws Exception {
         List<HasMetadata> objects = render(RESTORING);
         PodSpec pod = named(objects, StatefulSet.class, "replicated-log")
                 .getSpec()
                 .getTemplate()
                 .getSpec();
 
-        assertThat(List.of(backupJob(objects), restoreJob(objects))).allSatisfy(job -> {
+        List<PodTemplateSpec> commands =
+                List.of(backupJob(objects), restoreJob(objects), podOf(objects, OUTBOX), podOf(objects, MIRROR));
+
+        assertThat(commands).allSatisfy(job -> {
             assertThat(job.getMetadata().getLabels()).doesNotContainEntry(NAME, "replicated-log");
             assertThat(job.getSpec().getSecurityContext()).isEqualTo(pod.getSecurityContext());
             assertThat(job.getSpec().getAutomountServiceAccountToken()).isFalse();
@@ -367,6 +375,100 @@ class KustomizationTest {
                     .extracting(port -> port.getPort().getIntVal())
                     .containsExactly(443);
         });
+    }
+
+    @Test
+    void shouldRunTheOutboxAndTheMirrorOnAPlainLogWithoutFiles() throws Exception {
+        List<HasMetadata> objects = render(COMPLETE);
+        PodSpec outbox = podOf(objects, OUTBOX).getSpec();
+        PodSpec mirror = podOf(objects, MIRROR).getSpec();
+
+        assertThat(outbox.getContainers().get(0).getCommand())
+                .containsExactly("replicated-log", "outbox", "shop", "--pin");
+        assertThat(mirror.getContainers().get(0).getCommand())
+                .containsExactly("replicated-log", "mirror", "orders", "order-*");
+        assertThat(List.of(outbox, mirror)).allSatisfy(pod -> {
+            assertThat(clientSettings(objects, pod))
+                    .isEqualTo(Map.of("REPLICATEDLOG_URL", "http://replicated-log:" + PORT));
+            assertThat(pod.getVolumes()).allMatch(volume -> volume.getSecret().getOptional());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OUTBOX, MIRROR})
+    void shouldGiveACommandItsOwnSecretsAndARenewableToken(String name) throws Exception {
+        List<HasMetadata> objects = render(DATABASES);
+        PodSpec pod = podOf(objects, name).getSpec();
+        Container command = pod.getContainers().get(0);
+        int port = named(objects, Service.class, "replicated-log")
+                .getSpec()
+                .getPorts()
+                .get(0)
+                .getPort();
+
+        assertThat(command.getEnvFrom().get(1).getSecretRef().getName()).isEqualTo(name + "-settings");
+        assertThat(pod.getVolumes().get(0).getSecret().getSecretName()).isEqualTo(name + "-files");
+        assertThat(command.getVolumeMounts()).singleElement().satisfies(mount -> {
+            assertThat(mount.getSubPath()).as("a subPath is never updated").isNull();
+            assertThat(clientSettings(objects, pod))
+                    .containsOnly(
+                            Map.entry("REPLICATEDLOG_URL", "https://replicated-log:" + port),
+                            Map.entry("REPLICATEDLOG_CACERT", mount.getMountPath() + "/ca.pem"),
+                            Map.entry("REPLICATEDLOG_TOKEN_FILE", mount.getMountPath() + "/token"));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {OUTBOX, MIRROR})
+    void shouldLetACommandReachTheNodesAndItsDatabase(String name) throws Exception {
+        List<HasMetadata> objects = render(DATABASES);
+        Map<String, String> pod = podOf(objects, name).getMetadata().getLabels();
+        NetworkPolicySpec ofNodes =
+                named(objects, NetworkPolicy.class, "replicated-log").getSpec();
+        NetworkPolicySpec policy = named(objects, NetworkPolicy.class, name).getSpec();
+
+        assertThat(pod).containsEntry(NAME, name);
+        assertSelects(
+                named(objects, Deployment.class, name).getSpec().getSelector().getMatchLabels(), pod);
+        assertSelects(policy.getPodSelector().getMatchLabels(), pod);
+        assertThat(ofNodes.getIngress().get(0).getFrom())
+                .anySatisfy(peer -> assertThat(pod)
+                        .containsAllEntriesOf(peer.getPodSelector().getMatchLabels()));
+        assertThat(policy.getPolicyTypes()).containsExactly("Ingress", "Egress");
+        assertThat(policy.getIngress()).isEmpty();
+        assertThat(policy.getEgress())
+                .containsAll(ofNodes.getEgress())
+                .filteredOn(not(ofNodes.getEgress()::contains))
+                .singleElement()
+                .satisfies(rule -> assertThat(rule.getPorts())
+                        .extracting(port -> port.getPort().getIntVal())
+                        .containsExactly(5432));
+    }
+
+    @Test
+    void shouldLeaveACommandRoomForItsHeapAndForJava() throws Exception {
+        long needed = 128L << 20;
+        int percent = Integer.parseInt(Files.readString(Path.of("container", "replicated-log"))
+                .replaceFirst("(?s).*MaxRAMPercentage=(\\d+).*", "$1"));
+        Container command =
+                podOf(render(DATABASES), OUTBOX).getSpec().getContainers().get(0);
+        long limit = command.getResources()
+                .getLimits()
+                .get("memory")
+                .getNumericalAmount()
+                .longValue();
+
+        assertThat(limit * percent / 100).as("the heap").isBetween(needed, limit - needed);
+    }
+
+    private static PodTemplateSpec podOf(List<HasMetadata> objects, String deployment) {
+        return named(objects, Deployment.class, deployment).getSpec().getTemplate();
+    }
+
+    private static Map<String, String> clientSettings(List<HasMetadata> objects, PodSpec pod) {
+        String name =
+                pod.getContainers().get(0).getEnvFrom().get(0).getConfigMapRef().getName();
+        return named(objects, ConfigMap.class, name).getData();
     }
 
     private static PodTemplateSpec backupJob(List<HasMetadata> objects) {
