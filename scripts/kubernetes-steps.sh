@@ -8,11 +8,12 @@
 set -Eeuo pipefail
 
 export KUBECONFIG=${KUBERNETES_WORK:?only ./lab kubernetes runs this script}/kubeconfig
-scheme=http port=8080 domain= # the last two steps change them
+scheme=http port=8080 domain='' running_overlay=lab # the steps bulk and secure change them
 service=http://replicated-log:8080
 stream=lab
 longest_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
 overlay=kube/overlays/lab
+database_files=/var/lib/database # kubernetes.sh has replaced /var/lib
 
 fail() { echo "$step: FAILED: $*" >&3; exit 1; }
 node() { echo "$scheme://replicated-log-$1.replicated-log-nodes$domain:$port"; }
@@ -87,7 +88,7 @@ check_members() {
   for pod in $(pods); do
     await get -o /dev/null "$(node "$pod")/api/v1/streams/$stream?level=linearizable&limit=1"
     entries "$(node "$pod")/api/v1/entries?level=linearizable" >log.ndjson
-    jq -r '"\(.offset) \(.message)"' log.ndjson >stored
+    jq -r 'select(.stream != "consumer:orders") | "\(.offset) \(.message)"' log.ndjson >stored # the mirror may repeat a report
     lost=$(comm -23 <(sort acknowledged) <(sort stored))
     [ -z "$lost" ] || fail "pod $pod lacks $(wc -l <<<"$lost") acknowledged entries, such as ${lost%%$'\n'*}"
     [ -z "$(cut -d ' ' -f 2 stored | sort | uniq -d)" ] || fail "pod $pod has a message twice"
@@ -292,6 +293,7 @@ step_restore() {
 begin_with() {
   kubectl delete statefulset,service,pvc,cronjob,configmap,poddisruptionbudget -l app.kubernetes.io/name=replicated-log --all-namespaces
   rm -f acknowledged
+  running_overlay=lab-$1
   mkdir -p "kube/overlays/lab-$1"
   cat >"kube/overlays/lab-$1/kustomization.yaml" <<END
 resources: [../$1]
@@ -349,8 +351,119 @@ step_secure() {
   rolled_out
 }
 
+# manual START: the README's block of code from the line that begins so
+manual() { sed -n "/^$1/,/^\`\`\`/p" kube/README.md | sed '$d' | grep .; }
+
+# follow START: runs that block
+follow() {
+  local commands
+  commands=$(manual 'rjob()' && manual "$1")
+  timeout 300 bash -eo pipefail -c "$commands"
+}
+
+as_postgres() { env --chdir=/ setpriv --reuid postgres --regid postgres --clear-groups "$@" 3>&-; }
+sql() { psql -XAtq -v ON_ERROR_STOP=1 "$1" -c "$2"; }
+is_true() { [ "$(sql "$@")" = t ]; }
+
+# PostgreSQL with TLS and passwords, only on the bridge of the pods. Writes the files that the README asks for.
+start_database() {
+  local address password
+  address=$(ip -j -4 address show pods | jq -r '.[0].addr_info[0].local')
+  password=$(openssl rand -hex 16)
+  unset "${!PG@}"
+  export PGPASSWORD=$password SHOP=postgresql://postgres@$address:5432/shop REPORTS=postgresql://postgres@$address:5432/reports
+  mkdir $database_files
+  echo "$password" >$database_files/password
+  openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=database -addext "subjectAltName=IP:$address" \
+    -keyout $database_files/key.pem | tee database-ca.pem >$database_files/cert.pem
+  chown -R postgres $database_files
+  as_postgres initdb --no-sync --no-locale -E UTF8 -A scram-sha-256 --pwfile $database_files/password $database_files/data
+  echo "hostssl all all samenet scram-sha-256" >$database_files/data/pg_hba.conf
+  as_postgres pg_ctl start -D $database_files/data -o "-h $address -k '' --ssl=on --ssl-cert-file=../cert.pem --ssl-key-file=../key.pem"
+  psql -X -v ON_ERROR_STOP=1 "${SHOP%/*}/postgres" <<END
+CREATE DATABASE shop;
+CREATE DATABASE reports;
+CREATE USER relay PASSWORD '$password';
+CREATE USER copier PASSWORD '$password';
+END
+  manual PGHOST= | sed "s/^PGHOST=.*/PGHOST=$address/; s/^PGPASSWORD=.*/PGPASSWORD=$password/" >outbox.env
+  sed 's/=shop/=reports/; s/=relay/=copier/' outbox.env >mirror.env
+}
+
+stop_database() { [ ! -e $database_files/data/postmaster.pid ] || as_postgres pg_ctl stop -D $database_files/data -m immediate; }
+
+# Ten rows with the next numbers, in three streams.
+insert_rows() {
+  sql "$SHOP" "INSERT INTO outbox (stream, message) SELECT 'order-' || n % 3, '{\"number\":' || n || '}'
+    FROM (SELECT nextval('numbers') AS n FROM generate_series(1, 10)) AS next"
+}
+
+insert_steadily() { until [ -e stop-rows ]; do insert_rows; sleep 0.5; done; }
+last_number() { sql "$SHOP" 'SELECT last_value FROM numbers'; }
+await_mirror() { await is_true "$REPORTS" "SELECT max((data ->> 'number')::int) >= $(last_number) FROM orders"; }
+
+check_rows() {
+  seq "$(last_number)" >inserted
+  entries "$service/api/v1/entries?level=linearizable" | jq 'select(.stream // "" | startswith("order-")).message | fromjson.number' |
+    diff inserted - || fail "the log does not have each row once and in order"
+  sql "$REPORTS" "SELECT data ->> 'number' FROM orders ORDER BY log_offset" |
+    diff inserted - || fail "the mirror does not have each row once and in order"
+  echo "The log and the mirror have $(wc -l <inserted) rows"
+}
+
+outbox_container() { kubectl get pods -l app.kubernetes.io/name=replicated-log-outbox -o 'jsonpath={.items[*].status.containerStatuses[0].containerID}'; }
+
+# Only the renewed token may write the stream refunds.
+renew_token() {
+  local container
+  container=$(outbox_container)
+  sql "$SHOP" "INSERT INTO outbox (stream, message) VALUES ('refunds', 'refunded')"
+  await is_true "$SHOP" 'SELECT refused = 1 FROM outbox_status'
+  cp renewed-outbox.token outbox.token
+  follow 'for name in outbox'
+  await is_true "$SHOP" "SELECT sent_at IS NOT NULL FROM outbox WHERE stream = 'refunds'"
+  [[ -n $container && $(outbox_container) == "$container" ]] || fail "the outbox restarted for its new token"
+}
+
+# Uses the log of the step start or secure.
+step_database() {
+  local inserter both='app.kubernetes.io/name in (replicated-log-outbox, replicated-log-mirror)'
+  start_database
+  follow 'kubectl exec .* outbox --print-schema'
+  sql "$SHOP" 'GRANT SELECT, INSERT, UPDATE, DELETE ON outbox, outbox_state, outbox_lost TO relay; CREATE SEQUENCE numbers'
+  sql "$REPORTS" 'GRANT SELECT, INSERT, UPDATE, DELETE ON orders, orders_state TO copier'
+  mkdir -p kube/overlays/YOURS
+  cat >kube/overlays/YOURS/kustomization.yaml <<END
+resources: [../$running_overlay]
+$(grep -o 'components: .*/outbox.*/mirror]' kube/README.md)
+images: [{name: replicated-log, newName: localhost/replicated-log-lab, newTag: $(tag)}]
+END
+  follow 'for name in outbox'
+
+  rm -f stop-rows
+  insert_steadily &
+  inserter=$!
+  await_mirror
+  [ "$(kubectl delete pods -l "$both" -o name | wc -l)" = 2 ] || fail "did not delete two pods"
+  await is_true "$REPORTS" "SELECT count(*) > $(last_number) FROM orders" # rows of the new pods
+  touch stop-rows
+  wait $inserter
+  await_mirror
+  check_rows
+  [ $scheme = http ] || renew_token
+
+  # With no pod left, only the jobs can send these rows and mend the mirror.
+  kubectl scale deployment/replicated-log-{outbox,mirror} --replicas=0
+  kubectl wait --for=delete pods -l "$both" --timeout=2m
+  insert_rows
+  sql "$REPORTS" "DELETE FROM orders WHERE stream = 'order-1'"
+  follow 'rjob outbox'
+  follow 'rjob mirror'
+  check_rows
+}
+
 exec 3>&1 >>steps.log 2>&1
-trap 'touch stop' EXIT
+trap 'touch stop stop-rows; stop_database' EXIT
 trap '((BASH_SUBSHELL > 0)) || fail "$BASH_COMMAND: $(tail -n 1 steps.log)"' ERR
 for step in "$@"; do
   echo "== $step"
