@@ -194,7 +194,8 @@ def test_the_calls_behind_an_erasure_without_an_answer_are_not_sent(log, proxy):
     async def main():
         async with AsyncLog(proxy.url) as client:
             erasure = asyncio.create_task(client.erase("b"))
-            behind = asyncio.gather(client.append("a", 1), client.decide("a", lambda _: [2]), client.erase("c"), return_exceptions=True)
+            calls = client.append("a", 1), client.decide("a", lambda _: [2]), client.erase("c")
+            behind = asyncio.gather(*calls, return_exceptions=True)
             await asyncio.to_thread(proxy.has_request.wait)
             erasure.cancel()
             proxy.is_open.set()
