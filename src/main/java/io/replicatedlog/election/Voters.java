@@ -50,7 +50,8 @@ record Voters(
      */
     String remedy(int count, Collection<String> refusals) {
         return sufficient.isEmpty() && refusals.stream().noneMatch(ConnectionFault::showsRunningServer)
-                ? ". If the missing members are lost for good: replicatedlog.recovery-answers=" + count
+                ? ". Start the missing members, or wait for them. Only if they are lost for good: replicatedlog.recovery-answers="
+                        + count
                         + " lets this node become the primary without them; entries that only they hold are lost"
                 : "";
     }

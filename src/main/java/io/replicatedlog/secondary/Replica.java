@@ -354,13 +354,17 @@ public final class Replica {
             return before;
         }
         long known = CommittedOffset.within(log, end, committed.get());
-        return store.update(identity -> {
+        Identity stored = store.update(identity -> {
             if (!identity.isOf(batch.currentEpoch()) || log.incarnation() != incarnation) {
                 return identity;
             }
             Identity matched = isMatched ? identity.matchedEpoch() : identity;
             return (isRefilled ? matched.complete() : matched).committed(known);
         });
+        if (isRefilled && stored.isComplete()) {
+            LOG.info("This node has caught up to offset " + end + ", and counts towards majorities");
+        }
+        return stored;
     }
 
     /**

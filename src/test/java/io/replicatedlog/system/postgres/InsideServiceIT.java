@@ -14,6 +14,7 @@ import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.Postgres;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -141,6 +142,24 @@ class InsideServiceIT extends BesideDatabase {
 
         assertThat(free.availablePermits()).isOne();
         awaitProblem("Waiting for the log");
+    }
+
+    @Test
+    void shouldShowLostAndRefusedRowsUntilTheyAreGone() throws Exception {
+        db.sql(new Schema("outbox", "outbox").script());
+        Path dump = db.dump();
+        db.sql(DatabaseCommands.insert("order-1 lost"));
+        commands.outbox(db.url(), "").output();
+        db.restore(dump);
+        db.sql("ALTER TABLE outbox DROP CONSTRAINT message_has_at_most_1_mib;"
+                + " INSERT INTO outbox (stream, message) VALUES ('order-2', repeat('x', 1100000))");
+
+        start(DatabaseCommands.secondaryOf(cluster), true);
+
+        soon().untilAsserted(() -> assertThat(jobs.problemsWith(client).get("outbox:shop"))
+                .contains("has refused 1 row", "outbox_lost lists 1 row"));
+        db.sql("DELETE FROM outbox_lost; DELETE FROM outbox");
+        soon().untilAsserted(() -> assertThat(jobs.problemsWith(client)).isEmpty());
     }
 
     private void awaitProblem(String text) {

@@ -175,6 +175,7 @@ class OutboxIT extends BesideDatabase {
                         .body())
                 .contains("order-2");
         assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|2");
+        assertThat(relay("")).as("a later run").contains("outbox_lost lists 2 rows");
         assertThat(db.sql("SELECT erases FROM outbox_lost JOIN outbox_state USING (log_id)"))
                 .containsExactlyInAnyOrder("", "order-9");
     }

@@ -217,6 +217,7 @@ class RevertedDisksIT {
 
         assertNoPrimary();
         assertNothingLost();
+        awaitLine(b, "and counts towards majorities");
     }
 
     @Test

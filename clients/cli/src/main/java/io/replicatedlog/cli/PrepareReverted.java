@@ -34,8 +34,7 @@ final class PrepareReverted implements Callable<Integer> {
 
     @Option(
             names = "--refill",
-            description =
-                    "A majority of the nodes has its present disks. This node does not vote until they have refilled it.")
+            description = "Most nodes were not reverted. This node does not vote until they have refilled it.")
     boolean refills;
 
     @Option(

@@ -53,7 +53,7 @@ public final class Run {
         this(database, isOnce, notes, any -> {});
     }
 
-    /** @param problems receives the cause of each wait, and an empty one while the steps succeed */
+    /** @param problems receives the cause of each wait, and what is {@linkplain Work#unsettled unsettled} while the steps succeed */
     public Run(Database database, boolean isOnce, Consumer<String> notes, Consumer<Optional<String>> problems) {
         this.problems = problems;
         this.database = database;
@@ -75,14 +75,14 @@ public final class Run {
                     inspect(work, false); // a restore may be about to fill emptied tables
                 }
                 if (!work.step()) {
-                    noteSuccess();
+                    noteSuccess(work);
                     if (isOnce) {
                         work.finish();
                         return;
                     }
                     Thread.sleep(work.idleMs());
                 } else if (System.nanoTime() - failedNanos > SETTLED_NANOS) {
-                    noteSuccess();
+                    noteSuccess(work);
                 }
             } catch (SQLException e) {
                 await(work, e, database.explain(e), Database.isOutage(e));
@@ -139,8 +139,8 @@ public final class Run {
         }
     }
 
-    private void noteSuccess() {
-        problems.accept(Optional.empty());
+    private void noteSuccess(Work work) {
+        problems.accept(work.unsettled());
         if (!named.isEmpty()) {
             notes.accept("Working again");
         }

@@ -66,6 +66,11 @@ public final class Schema {
         return resource(kind + "-migration.sql");
     }
 
+    /** The command that prints the {@link #migration}. */
+    public String migrationCommand() {
+        return "replicated-log " + kind + ("outbox".equals(kind) ? " --table " : " ") + table + " --print-migration";
+    }
+
     private String resource(String file) {
         try (InputStream in = Schema.class.getResourceAsStream(file)) {
             return sql(new String(in.readAllBytes(), UTF_8));

@@ -3,6 +3,7 @@ package io.replicatedlog.postgres;
 import io.replicatedlog.client.LogException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,11 @@ public interface Work {
      * @throws OperatorNeededException if work is left that further steps cannot do
      */
     default void finish() throws SQLException {}
+
+    /** What needs an operator, although the steps succeed. Asks neither side. */
+    default Optional<String> unsettled() {
+        return Optional.empty();
+    }
 
     /** Announces an orderly end. Another thread calls this method beside a step, and waits for at most {@link #STOPPING}. */
     default void stopping() {}

@@ -68,9 +68,9 @@ public final class Mirror implements Work {
             notes.accept("The table " + schema.table() + " had no state, and begins as a new mirror");
         }
         if (!table.isMigrated()) {
-            warnings.accept(
-                    "The table " + schema.table()
-                            + " is of release 0.6.0. Its wait function needs the table in the search_path, and ignores log_id beside id. A stopped mirror can miss a revert of the log. Run the SQL of --print-migration");
+            warnings.accept("The table " + schema.table()
+                    + " is of release 0.6.0. Its wait function needs the table in the search_path, and ignores log_id beside id. A stopped mirror can miss a revert of the log. Run the SQL of: "
+                    + schema.migrationCommand());
         }
         report.setPlace(database.one("SELECT " + schema.place(database), row -> row.getString(1)));
     }

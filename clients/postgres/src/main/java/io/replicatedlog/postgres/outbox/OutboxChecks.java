@@ -60,7 +60,8 @@ final class OutboxChecks {
         sequence = Optional.ofNullable(facts.sequence()).filter(any -> facts.mayReadSequence());
         if (sequence.isEmpty()) {
             warnings.accept("Cannot check that the sequence of " + schema.table()
-                    + " keeps the order. Run: GRANT SELECT ON SEQUENCE " + facts.sequence() + " TO PUBLIC;");
+                    + " keeps the order. Migrate the table, or run: GRANT SELECT ON SEQUENCE " + facts.sequence()
+                    + " TO PUBLIC;");
         }
         requireOrder("(SELECT place FROM ${table} WHERE sent_at IS NOT NULL ORDER BY sent_at DESC LIMIT 1)");
     }
@@ -79,7 +80,8 @@ final class OutboxChecks {
                         .isEmpty()) {
             throw new OperatorNeededException("The sequence " + sequence.get() + " is behind the rows of "
                     + schema.table() + ", as after logical replication, so new rows would overtake old ones."
-                    + " As the table's owner, run the SQL of --print-migration if you have not, and then: SELECT "
+                    + " As the table's owner, run the SQL of \"" + schema.migrationCommand()
+                    + "\" if you have not, and then: SELECT "
                     + schema.table() + "_mend_order();");
         }
     }

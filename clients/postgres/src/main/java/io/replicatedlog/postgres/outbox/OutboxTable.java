@@ -102,8 +102,8 @@ final class OutboxTable {
      */
     Optional<String> pin(boolean moves) throws SQLException {
         if (!isMigrated()) {
-            throw new OperatorNeededException(
-                    "The table " + schema.table() + " cannot be pinned yet. Run the SQL of --print-migration first");
+            throw new OperatorNeededException("The table " + schema.table()
+                    + " cannot be pinned yet. First run the SQL of: " + schema.migrationCommand());
         }
         return database
                 .query(
@@ -294,6 +294,10 @@ final class OutboxTable {
                 causes.keySet().stream().mapToLong(row -> row.key().id()).toArray(),
                 causes.keySet().stream().map(row -> row.key().tag()).toArray(String[]::new),
                 causes.values().toArray(String[]::new)));
+    }
+
+    long countLost() throws SQLException {
+        return database.one(schema.sql("SELECT count(*) FROM ${table_lost}"), row -> row.getLong(1));
     }
 
     long countRefused() throws SQLException {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Appends each committed row of an outbox once. One snapshot of the database gives the unsent rows, and an offset below which all
@@ -77,6 +78,7 @@ public final class Relay implements Work {
     private boolean mustReadReceipts = true;
     private boolean mayHaveErasures = true;
     private boolean hasNamedStranger;
+    private Optional<String> unsettled = Optional.empty();
     private long upkeepNanos = System.nanoTime();
     private long lastRowNanos = System.nanoTime();
     private boolean mayHaveOldRows;
@@ -120,9 +122,9 @@ public final class Relay implements Work {
             notes.accept("The table " + schema.table() + " had no state, and begins as a new outbox");
         }
         if (!table.isMigrated()) {
-            warnings.accept(
-                    "The table " + schema.table()
-                            + " is of release 0.6.0. Its SERIALIZABLE writers abort each other, it cannot be pinned, and a stopped outbox can miss a revert of the log. Run the SQL of --print-migration");
+            warnings.accept("The table " + schema.table()
+                    + " is of release 0.6.0. Its SERIALIZABLE writers abort each other, it cannot be pinned, and a stopped outbox can miss a revert of the log. Run the SQL of: "
+                    + schema.migrationCommand());
         }
         if (settings.pin() != Pin.LEAVE) {
             table.pin(settings.pin() == Pin.MOVE).ifPresent(place -> notes.accept("Pinned the outbox to " + place));
@@ -175,14 +177,34 @@ public final class Relay implements Work {
 
     @Override
     public void finish() throws SQLException {
-        long refused = table.countRefused();
-        if (refused > 0) {
-            throw new OperatorNeededException("The log has refused " + refused + (refused == 1 ? " row" : " rows")
-                    + " of the table " + schema.table() + "; the column refusal has the cause");
-        }
+        lostRows().ifPresent(notes);
+        refusedRows().ifPresent(cause -> {
+            throw new OperatorNeededException(cause);
+        });
         deletions.failure().ifPresent(cause -> {
             throw new OperatorNeededException("All rows are sent, but old ones stay in the table " + schema.table());
         });
+    }
+
+    @Override
+    public Optional<String> unsettled() {
+        return unsettled;
+    }
+
+    private Optional<String> refusedRows() throws SQLException {
+        return rows(table.countRefused())
+                .map(rows -> "The log has refused " + rows + " of the table " + schema.table()
+                        + "; the column refusal has the cause");
+    }
+
+    private Optional<String> lostRows() throws SQLException {
+        return rows(table.countLost())
+                .map(rows -> "The table " + schema.table() + "_lost lists " + rows
+                        + " that the database has lost. Go through that table, and then empty it");
+    }
+
+    private static Optional<String> rows(long count) {
+        return count == 0 ? Optional.empty() : Optional.of(count + (count == 1 ? " row" : " rows"));
     }
 
     @Override
@@ -213,6 +235,7 @@ public final class Relay implements Work {
         if (deletions.retryOne() || isSent) {
             table.forgetRefusals(); // they may have had the same cause
         }
+        unsettled = Stream.concat(refusedRows().stream(), lostRows().stream()).reduce((a, b) -> a + ". " + b);
     }
 
     // --- receipts
