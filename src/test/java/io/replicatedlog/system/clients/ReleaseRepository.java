@@ -19,12 +19,7 @@ final class ReleaseRepository {
         Path repository = folder.resolve("repository");
         Path shared =
                 Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
-        for (Path file : list(release)) {
-            String name = file.getFileName().toString();
-            Path place = repository.resolve(
-                    Path.of("io/replicatedlog", name.substring(0, name.indexOf("-" + version)), version));
-            Files.copy(file, Files.createDirectories(place).resolve(name));
-        }
+        Files.createDirectories(repository.resolve("io/replicatedlog"));
         Files.createDirectories(shared.resolve("io/quarkus")); // keeps the largest download for the next run
         for (String level : List.of("", "io")) {
             for (Path group : list(shared.resolve(level))) {
@@ -34,6 +29,14 @@ final class ReleaseRepository {
                 }
             }
         }
+        String recipe = Files.readString(Path.of("docs/java-frameworks.md"))
+                .split("```sh\n")[1]
+                .split("```")[0];
+        new Program("bash", "-ec", recipe)
+                .in(release)
+                .with("RELEASE", release.toString())
+                .with("MAVEN_OPTS", "-XX:TieredStopAtLevel=1 -Dmaven.repo.local=" + repository)
+                .output();
         return repository;
     }
 

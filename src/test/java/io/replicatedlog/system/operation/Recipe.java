@@ -71,8 +71,8 @@ public record Recipe(String script, String output) {
      */
     void cook(ProcessBuilder bash) throws IOException, InterruptedException {
         bash.command("bash", "-euo", "pipefail", "-c", script);
-        // On a slow machine, ./cluster says what it waits for.
-        output(bash, printed -> assertMatches(printed.replaceAll("(?m)^Waiting: .*\n", "")));
+        // On a slow machine, ./cluster says what it waits for. That line can follow an answer without a line end.
+        output(bash, printed -> assertMatches(printed.replaceAll("(?m)(^|(?<=}))Waiting: .*\n", "")));
     }
 
     /** Runs a program that must succeed, and returns its output. A failure kills all processes that the program has started. */

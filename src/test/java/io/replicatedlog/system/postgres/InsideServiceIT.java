@@ -149,7 +149,7 @@ class InsideServiceIT extends BesideDatabase {
         db.sql(new Schema("outbox", "outbox").script());
         Path dump = db.dump();
         db.sql(DatabaseCommands.insert("order-1 lost"));
-        commands.outbox(db.url(), "").output();
+        commands.outbox(db.url(), "--once --timeout 60").output();
         db.restore(dump);
         db.sql("ALTER TABLE outbox DROP CONSTRAINT message_has_at_most_1_mib;"
                 + " INSERT INTO outbox (stream, message) VALUES ('order-2', repeat('x', 1100000))");
