@@ -297,12 +297,16 @@ final class OutboxTable {
     }
 
     long countLost() throws SQLException {
-        return database.one(schema.sql("SELECT count(*) FROM ${table_lost}"), row -> row.getLong(1));
+        return count("${table_lost}");
     }
 
     long countRefused() throws SQLException {
-        return database.one(
-                schema.sql("SELECT count(*) FROM ${table} WHERE refusal IS NOT NULL"), row -> row.getLong(1));
+        return count("${table} WHERE refusal IS NOT NULL");
+    }
+
+    private long count(String rows) throws SQLException {
+        return database.queryByIndex(schema.sql("SELECT count(*) FROM " + rows), row -> row.getLong(1))
+                .get(0);
     }
 
     /** Gives every refused row another attempt. */
