@@ -3,6 +3,7 @@ package io.replicatedlog.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
@@ -349,8 +350,18 @@ public final class RecordFormat {
 
     private static int checksum(ByteBuffer buffer, int position, int size) {
         CRC32C crc = new CRC32C();
-        crc.update(buffer.slice(position, LENGTH_BYTES));
-        crc.update(buffer.slice(position + CHECKED_FROM, size - CHECKED_FROM));
+        update(crc, buffer, position, LENGTH_BYTES);
+        update(crc, buffer, position + CHECKED_FROM, size - CHECKED_FROM);
         return (int) crc.getValue();
+    }
+
+    /** Avoids a slice where it can, because a search verifies millions of records a second. */
+    private static void update(CRC32C crc, ByteBuffer buffer, int from, int length) {
+        if (buffer.hasArray()) {
+            Objects.checkFromIndexSize(from, length, buffer.limit());
+            crc.update(buffer.array(), buffer.arrayOffset() + from, length);
+        } else {
+            crc.update(buffer.slice(from, length));
+        }
     }
 }
