@@ -46,7 +46,7 @@ class ArchiveGuardsIT {
 
     @BeforeEach
     void install() throws IOException {
-        bin = Recipe.installProgram(folder);
+        bin = Program.installJar(folder);
     }
 
     @Test

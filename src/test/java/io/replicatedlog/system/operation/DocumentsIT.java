@@ -91,7 +91,7 @@ class DocumentsIT {
                 "needs python3");
         Path examples = Files.createSymbolicLink(
                 elsewhere.resolve("examples"), Path.of("examples").toAbsolutePath());
-        Path bin = Recipe.installProgram(elsewhere);
+        Path bin = Program.installJar(elsewhere);
         try (Postgres postgres = "postgres".equals(page) ? new Postgres() : null) {
             Map<String, String> databases = postgres == null
                     ? Map.of()

@@ -89,7 +89,7 @@ class FirstServiceIT {
         String url = cluster.secondary(1).url();
         ProcessBuilder bash = new ProcessBuilder().directory(folder.toFile());
         bash.environment().put("REPLICATEDLOG_URL", url);
-        bash.environment().merge("PATH", Recipe.installProgram(folder).toString(), (path, first) -> first + ":" + path);
+        bash.environment().merge("PATH", Program.installJar(folder).toString(), (path, first) -> first + ":" + path);
 
         try (Program service =
                 service(language).in(folder).with("REPLICATEDLOG_URL", url).start()) {

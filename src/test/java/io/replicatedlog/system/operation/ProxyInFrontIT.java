@@ -49,7 +49,7 @@ class ProxyInFrontIT {
     @Test
     void shouldPassWhatANodeAcceptsAndRefuseTheRest() throws IOException {
         assumeTrue(Files.isExecutable(Path.of(NGINX)), NGINX + " is not installed");
-        Recipe.installProgram(folder);
+        Program.installJar(folder);
         run("""
                 replicated-log init prod --nodes $NODE --also log.example.com
                 cp prod/localhost-*/node.pem log.pem; cp prod/localhost-*/node.key log.key; cp prod/ca.pem .

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param script for bash
  * @param output {@code …} matches any text within its line; a line that is only {@code …} matches any lines, or none
  */
-public record Recipe(String script, String output) {
+record Recipe(String script, String output) {
 
     private static final Pattern RECIPE =
             Pattern.compile("```sh\n((?:(?!```).)*)```\n\n```text\n(.*?)```", Pattern.DOTALL);
@@ -33,24 +33,6 @@ public record Recipe(String script, String output) {
         return recipes.results()
                 .map(recipe -> new Recipe(recipe.group(1), recipe.group(2)))
                 .toList();
-    }
-
-    /**
-     * Writes the command {@code replicated-log}, which runs the built jar with this folder as the home.
-     *
-     * @return the directory for the {@code PATH}
-     */
-    public static Path installProgram(Path folder) throws IOException {
-        Path bin = Files.createDirectory(folder.resolve("bin"));
-        Path launcher = Files.writeString(bin.resolve("replicated-log"), """
-                #!/bin/sh
-                exec '%s/bin/java' -XX:TieredStopAtLevel=1 -Duser.home='%s' -jar '%s' "$@"
-                """.formatted(
-                        System.getProperty("java.home"),
-                        folder,
-                        Path.of("target/replicated-log.jar").toAbsolutePath()));
-        assertThat(launcher.toFile().setExecutable(true)).isTrue();
-        return bin;
     }
 
     /** Kills the processes whose ids a recipe has written into a file, and their children. */

@@ -3,6 +3,7 @@ package io.replicatedlog.system.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ class SecureManualIT {
 
     @BeforeEach
     void install() throws IOException {
-        Recipe.installProgram(folder);
+        Program.installJar(folder);
     }
 
     @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ class TutorialIT {
         Files.createSymbolicLink(checkout.resolve("cluster"), Path.of("cluster").toAbsolutePath());
         // Hides curl's messages about retries: they appear only if the cluster has no primary at that moment.
         Files.writeString(checkout.resolve(".curlrc"), "silent\n");
-        bin = Recipe.installProgram(checkout);
+        bin = Program.installJar(checkout);
     }
 
     @AfterEach

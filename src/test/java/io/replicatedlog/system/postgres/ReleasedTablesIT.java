@@ -14,7 +14,6 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
 import io.replicatedlog.system.fixture.Program;
-import io.replicatedlog.system.operation.Recipe;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -175,7 +174,7 @@ class ReleasedTablesIT {
         List<String> lines = ManualPages.migrations();
         assertThat(lines).hasSize(2);
         return new Program("bash", "-euo", "pipefail", "-c", String.join("\n", lines))
-                .with("PATH", Recipe.installProgram(folder) + ":" + Postgres.BIN + ":" + System.getenv("PATH"))
+                .with("PATH", Program.installJar(folder) + ":" + Postgres.BIN + ":" + System.getenv("PATH"))
                 .with("SHOP", shop.url())
                 .with("REPORTS", reports.url())
                 .with("PGPASSWORD", Postgres.PASSWORD);
