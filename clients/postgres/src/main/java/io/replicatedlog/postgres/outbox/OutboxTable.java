@@ -300,8 +300,11 @@ final class OutboxTable {
         return count("${table_lost}");
     }
 
+    /** Unsent rows and unfinished erasures. Without statistics, a condition on the refusal alone would read the whole table. */
     long countRefused() throws SQLException {
-        return count("${table} WHERE refusal IS NOT NULL");
+        return count("""
+                (SELECT id FROM ${table} WHERE refusal IS NOT NULL AND sent_at IS NULL
+                UNION SELECT id FROM ${table} WHERE refusal IS NOT NULL AND erases AND erased_at IS NULL) refused""");
     }
 
     private long count(String rows) throws SQLException {
