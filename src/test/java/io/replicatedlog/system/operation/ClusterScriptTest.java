@@ -178,7 +178,7 @@ class ClusterScriptTest {
         Files.setPosixFilePermissions(copying, fromString("rwxr-xr-x"));
         environment.put("PATH", copying.getParent() + ":" + System.getenv("PATH"));
         Process up = start(List.of(), directory.resolve("up.txt"), "up", "0");
-        await().atMost(1, TimeUnit.MINUTES).until(() -> Files.exists(isCopying));
+        await().until(() -> Files.exists(isCopying));
         ProcessHandle node = ProcessHandle.of(
                         Long.parseLong(Files.readString(checkout.resolve("target/cluster/node1/pid"))
                                 .strip()))
