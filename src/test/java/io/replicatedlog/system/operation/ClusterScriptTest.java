@@ -170,13 +170,14 @@ class ClusterScriptTest {
     void shouldEndANodeThatWasInterruptedBeforeItsServerStarted() throws Exception {
         Path isCopying = directory.resolve("is copying");
         Path mayContinue = directory.resolve("may continue");
-        Path copying = write("bin/cp", """
+        // The first call of Java copies the server's caches.
+        Path copying = write("jdk/bin/java", """
                 #!/bin/bash
                 touch '%s'
                 until [ -e '%s' ]; do sleep 0.05; done
                 """.formatted(isCopying, mayContinue));
         Files.setPosixFilePermissions(copying, fromString("rwxr-xr-x"));
-        environment.put("PATH", copying.getParent() + ":" + System.getenv("PATH"));
+        environment.put("JAVA_HOME", checkout.resolve("jdk").toString());
         Process up = start(List.of(), directory.resolve("up.txt"), "up", "0");
         await().until(() -> Files.exists(isCopying));
         ProcessHandle node = ProcessHandle.of(
