@@ -2,6 +2,7 @@ package io.replicatedlog.log.segments;
 
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.Disk;
+import java.io.EOFException;
 import java.io.IOException;
 
 /** Stores the last failure of the storage until it is reset; meanwhile the log accepts no appends. Thread-safe. */
@@ -44,7 +45,9 @@ final class FailureLatch {
 
     /** Stores a failure, and returns it to be thrown. */
     StorageException failed(String what, Exception cause) {
-        return keep(StorageException.failed(what, cause));
+        // The log reads only bytes that it knows to be in a file.
+        String why = cause instanceof EOFException ? ": another program has shortened a file" : "";
+        return keep(StorageException.failed(what + why, cause));
     }
 
     /** Stores damage as the failure, and returns it to be thrown. */
