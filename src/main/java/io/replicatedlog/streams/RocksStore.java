@@ -90,7 +90,10 @@ public final class RocksStore implements SortedStore {
     @Override
     public void write(Map<String, byte[]> changes) {
         if (!hasSpace()) {
-            throw failed(new IOException("less than " + (MIN_FREE_BYTES >> 20) + " MiB of the disk are free"));
+            throw failed(new IOException(
+                    Files.exists(dataDirectory)
+                            ? "less than " + (MIN_FREE_BYTES >> 20) + " MiB of the disk are free"
+                            : "the data directory is missing"));
         }
         call(true, database -> {
             try (WriteBatch batch = new WriteBatch()) {

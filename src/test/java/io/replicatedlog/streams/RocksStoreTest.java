@@ -62,6 +62,15 @@ class RocksStoreTest {
     }
 
     @Test
+    void shouldNotMistakeAMissingDirectoryForAFullDisk() {
+        store = new RocksStore(data.resolve("moved"));
+
+        assertThatThrownBy(() -> store.write(Map.of("key", new byte[1])))
+                .hasMessageContaining("the data directory is missing");
+        assertThat(data).isEmptyDirectory();
+    }
+
+    @Test
     void shouldCreateNoFileBeforeTheFirstWriteAndDeleteOnlyIndexFiles() throws IOException {
         for (String name : List.of("streams", "00000000000000000000.streams", "identity", "00000000000000000000.log")) {
             Files.createFile(data.resolve(name));
