@@ -571,10 +571,16 @@ final class ElectionRules {
         return isCurrent;
     }
 
-    /** A refusal has shown a newer list of members. A majority of the old list proves nothing, so this node starts over. */
+    /**
+     * A refusal has shown a newer list of members. A majority of the old list proves nothing, so a pre-vote or an election starts over.
+     *
+     * <p>Otherwise the timer runs on. Each epoch has a newer list, and its winner needs the time for its first heartbeats.
+     */
     synchronized void newerMembersReported() {
-        giveUp();
-        restartTimer(0);
+        if (preVote != null || election != null) {
+            giveUp();
+            restartTimer(0);
+        }
     }
 
     // --- 5. The node becomes a candidate in a new epoch

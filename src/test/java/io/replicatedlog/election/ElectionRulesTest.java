@@ -144,6 +144,24 @@ class ElectionRulesTest {
     }
 
     @Test
+    void shouldGiveItsSuccessorATimeOutAlthoughThatNodeReportsNewerMembers() {
+        node = new SampleNode(Configured.MANUAL_CREATES_LOG).holding("a", "b").started();
+        node.winsElection();
+        node.second.fences(30);
+        node.passes(0);
+        node.leadership.askMembers();
+        node.passes(0);
+        int before = node.preVotes();
+
+        node.second.knowsMembers(members(3).inEpoch(30));
+
+        node.passes(TIMEOUT_MS - 1);
+        assertThat(node.preVotes()).isEqualTo(before);
+        node.passes(TIMEOUT_MS + 1);
+        assertThat(node.preVotes()).isEqualTo(before + 1);
+    }
+
+    @Test
     void shouldRestartTheElectionTimerWhenItVotes() {
         node.passes(TIMEOUT_MS - 1);
 
