@@ -217,7 +217,7 @@ class ErasureModelTest {
             if (streams.startsWith("audit-") || "a*".equals(streams)) {
                 assertChangesNothing(Reason.CANNOT_ERASE, erase);
             } else if (mayBeTrimmed && log().end() > 0
-                    || !model.where(isSelected.and(this::isShown)).isEmpty()) {
+                    || model.where(this::isShown).stream().anyMatch(message -> message.isOrCopies(isSelected))) {
                 eraseInBothLogs(isSelected, erase);
             } else {
                 assertChangesNothing(Reason.NOTHING_TO_ERASE, erase);

@@ -41,6 +41,11 @@ final class PlainLog {
             return erasedAt < Long.MAX_VALUE;
         }
 
+        /** A copy can stay in the log after a trim has taken its original. */
+        boolean isOrCopies(Predicate<Message> isSelected) {
+            return isSelected.test(this) || original != null && original.isOrCopies(isSelected);
+        }
+
         boolean isProtected() {
             return stream.startsWith("audit-");
         }
