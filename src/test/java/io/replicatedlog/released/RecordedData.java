@@ -18,6 +18,9 @@ public record RecordedData(Release release) {
     /** One of three members, which was not the primary. */
     public static final String SECONDARY = "secondary";
 
+    /** A node of another log, with a committed entry that its primary lacked. */
+    public static final String DIVERGED = "diverged";
+
     public Path fullBackup() {
         return file("full.backup");
     }
@@ -67,6 +70,16 @@ public record RecordedData(Release release) {
     /** The entries that the release read from the data directory, in the form of {@link #line}. */
     public List<String> entries(String node) throws IOException {
         return Files.readAllLines(file(node + ".entries"), UTF_8);
+    }
+
+    /** What the release read from the files {@code durable} and {@code diverged}. */
+    public List<String> markers(String node) throws IOException {
+        return Files.readAllLines(file(node + ".markers"), UTF_8);
+    }
+
+    /** The text of the bookmark after each entry of the streams {@code order-*}. */
+    public List<String> bookmarks() throws IOException {
+        return Files.readAllLines(file("orders.bookmarks"));
     }
 
     /** The offset behind the last entry of the log. */

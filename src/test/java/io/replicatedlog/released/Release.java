@@ -10,7 +10,8 @@ public enum Release {
     WITH_CONSUMERS("0b6fb25"),
     WITH_ERASURES("2b20664"),
     WITH_PACKAGES("baf8c3c"),
-    WITH_TABLES("f84037f");
+    WITH_TABLES("f84037f"),
+    WITH_FRAMEWORKS("6a71028");
 
     private final String commit;
 
@@ -34,6 +35,11 @@ public enum Release {
     /** Returns whether the recording has a record of a trim, an archive with an age, and a position with lists. */
     public boolean hasGuardsAndLists() {
         return compareTo(WITH_TABLES) >= 0;
+    }
+
+    /** Returns whether the recorded outbox is pinned, and bookmarks and tables name their last entry. */
+    public boolean hasPinsAndLastEntries() {
+        return compareTo(WITH_FRAMEWORKS) >= 0;
     }
 
     public boolean hasStreams() {

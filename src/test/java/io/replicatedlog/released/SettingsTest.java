@@ -3,11 +3,15 @@ package io.replicatedlog.released;
 import static java.util.stream.Collectors.toCollection;
 
 import io.replicatedlog.client.cdi.LogClientProducer;
+import io.replicatedlog.client.service.ConsumerSettings;
+import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.settings.NodeConfigReader;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.event.Startup;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -78,26 +82,63 @@ class SettingsTest {
     @Test
     void shouldStillReadEveryPropertyOfTheClient() throws Exception {
         Set<String> read = new TreeSet<>();
-        Object config = Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Config.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("getPropertyNames")) {
-                        return List.of();
-                    }
-                    String name = (String) arguments[0];
-                    read.add(name);
-                    return Optional.of("http://one:8080").filter(any -> name.endsWith(".nodes"));
-                });
         LogClientProducer producer = new LogClientProducer();
-        for (Field field : LogClientProducer.class.getDeclaredFields()) {
-            if (field.getType() == Config.class) {
-                field.setAccessible(true);
-                field.set(producer, config);
-            }
-        }
+        inject(producer, Map.of("replicatedlog.client.nodes", "http://one:8080"), read);
         call(producer, PostConstruct.class);
         call(producer, PreDestroy.class);
 
         ReleasedList.assertStillThere("client-properties.txt", read);
+    }
+
+    /** The recorded service of {@code ReleasedServiceIT} checks that the Spring starter accepts these settings too. */
+    @Test
+    void shouldStillReadEverySettingOfAService() throws ReflectiveOperationException {
+        Set<String> read = new TreeSet<>();
+        Class<?> type = Class.forName("io.replicatedlog.client.cdi.LogLifecycle");
+        Constructor<?> create = type.getDeclaredConstructor();
+        Method start = type.getDeclaredMethod("start", Startup.class);
+        create.setAccessible(true);
+        start.setAccessible(true);
+        Object lifecycle = create.newInstance();
+        inject(
+                lifecycle,
+                Map.of(
+                        "replicatedlog.outbox.name", "shop",
+                        "replicatedlog.outbox.enabled", "false",
+                        "replicatedlog.mirror.orders.streams", "order-*",
+                        "replicatedlog.mirror.orders.enabled", "false"),
+                read);
+
+        start.invoke(lifecycle, new Startup());
+        ConsumerSettings.options(ServiceSettings.of(
+                        name -> {
+                            read.add(name);
+                            return Optional.empty();
+                        },
+                        List.of())
+                .group("consumer.billing"));
+
+        ReleasedList.assertStillThereSince(Release.WITH_FRAMEWORKS, "service-properties.txt", read);
+    }
+
+    /** Gives a bean a configuration that notes each name that is read. */
+    private static void inject(Object bean, Map<String, String> values, Set<String> read)
+            throws IllegalAccessException {
+        Object config = Proxy.newProxyInstance(
+                Config.class.getClassLoader(), new Class<?>[] {Config.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("getPropertyNames")) {
+                        return values.keySet();
+                    }
+                    String name = (String) arguments[0];
+                    read.add(name);
+                    return Optional.ofNullable(values.get(name));
+                });
+        for (Field field : bean.getClass().getDeclaredFields()) {
+            if (field.getType() == Config.class) {
+                field.setAccessible(true);
+                field.set(bean, config);
+            }
+        }
     }
 
     private static void call(Object bean, Class<? extends Annotation> annotation)

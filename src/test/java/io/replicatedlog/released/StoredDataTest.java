@@ -52,6 +52,34 @@ class StoredDataTest {
         }
     }
 
+    private static Stream<Arguments> directoriesWithMarkers() {
+        return Release.WITH_FRAMEWORKS
+                .andLater()
+                .flatMap(release -> Stream.of(RecordedData.ALONE, RecordedData.SECONDARY, RecordedData.DIVERGED)
+                        .map(node -> Arguments.of(release, node)));
+    }
+
+    /** Both files count as empty if they are unreadable, so opening the directory proves nothing about them. */
+    @ParameterizedTest
+    @MethodSource("directoriesWithMarkers")
+    void shouldReadTheCommittedOffsetAndTheDivergence(Release release, String node, @TempDir Path copy)
+            throws IOException {
+        RecordedData data = new RecordedData(release);
+        data.copy(node, directory);
+        List<String> read = new ArrayList<>();
+
+        try (SegmentedLog log = new SegmentedLog(new DirectoryDisk(data.copy(node, copy)), LIMITS)) {
+            assertThat(log.storedCommitted()).isPositive();
+            read.add("committed " + log.storedCommitted());
+        }
+        try (Storage storage = open()) {
+            storage.divergence().cause().ifPresent(cause -> read.add("diverged " + cause));
+            assertThat(lines(storage.log())).isEqualTo(data.entries(node));
+        }
+
+        assertThat(read).isEqualTo(data.markers(node));
+    }
+
     private Storage open() throws IOException {
         return Storage.inFiles(
                 new DirectoryDisk(directory),

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -33,13 +34,14 @@ import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The jar continues the outbox and the mirror of a release; {@code src/test/released/README.md} describes their rows. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
-@EnumSource(value = Release.class, from = "WITH_TABLES")
+@MethodSource("tables")
 @Alone
 @Gate
 class ReleasedTablesIT {
@@ -49,11 +51,21 @@ class ReleasedTablesIT {
 
     private static final String MIRROR = "mirror invoices invoice-*";
 
-    @Parameter
+    @Parameter(0)
     private Release release;
+
+    @Parameter(1)
+    private boolean migratesFirst;
 
     private Postgres postgres;
     private LibertyNode node;
+
+    /** The migration is optional, so the tables from before it run both ways. */
+    static Stream<Arguments> tables() {
+        return Stream.concat(
+                Release.WITH_TABLES.andLater().map(recorded -> Arguments.of(recorded, false)),
+                Stream.of(Arguments.of(Release.WITH_TABLES, true)));
+    }
 
     @BeforeParameterizedClassInvocation(injectArguments = false)
     void start() throws IOException {
@@ -79,6 +91,12 @@ class ReleasedTablesIT {
     void shouldContinueTheOutboxAndTheMirrorExactlyOnce() {
         Db shop = load(recorded("outbox.sql"));
         Db reports = load(recorded("mirror.sql"));
+        if (release.hasPinsAndLastEntries()) {
+            assertStops(OUTBOX, shop, "--move-pin");
+            pinHere(shop);
+            assertNoticesAnotherLastEntry();
+        }
+        migrateIfAsked(shop, reports, "invoices");
         assertThat(shop.sql("SELECT message FROM outbox WHERE sent_at IS NULL")).contains("sent, not marked", "unsent");
         assertThat(messages()).contains("sent, not marked", "to be erased").doesNotContain("unsent");
         shop.sql(DatabaseCommands.insert("invoice-1 new"));
@@ -123,6 +141,11 @@ class ReleasedTablesIT {
         // The page calls its mirror "orders".
         String renamed = Files.readString(recorded("mirror.sql")).replace("invoices", "orders");
         Db reports = load(Files.writeString(folder.resolve("mirror.sql"), renamed));
+        if (release.hasPinsAndLastEntries()) {
+            pinHere(shop);
+        }
+        migrateIfAsked(shop, reports, "orders");
+        int hints = migratesFirst || release.hasPinsAndLastEntries() ? 0 : 1;
         // Another outbox and other streams, because the tests share the log.
         shop.sql(
                 "DELETE FROM outbox WHERE sent_at IS NOT NULL OR erases; UPDATE outbox SET stream = 'migrated'; UPDATE outbox_state SET name = 'migrated'");
@@ -135,7 +158,9 @@ class ReleasedTablesIT {
                     commands.of("mirror orders migrated --consumer migrated --database " + reports.url()));
             soon().until(() -> reports.sql("SELECT FROM orders").size() == expected.size());
             assertThat(List.of(relay.printed(), mirror.printed()))
-                    .allSatisfy(notes -> assertThat(notes).containsOnlyOnce("--print-migration"));
+                    .allSatisfy(notes -> assertThat(notes.lines())
+                            .filteredOn(line -> line.contains("--print-migration"))
+                            .hasSize(hints));
             relay.terminate();
             relay.awaitStatus();
             shop.sql(DatabaseCommands.insert("migrated unsent during the migration"));
@@ -162,6 +187,33 @@ class ReleasedTablesIT {
     void shouldCreateAllThatTheTablesOfTheReleasesHad() throws IOException {
         ReleasedList.assertStillThereSince(release, "outbox-tables.txt", createdBy("outbox fresh"));
         ReleasedList.assertStillThereSince(release, "mirror-tables.txt", createdBy(MIRROR + " --consumer fresh"));
+    }
+
+    /** Makes the loaded dump count as the original database. The pin keeps its recorded form, which {@code --move-pin} would replace. */
+    private static void pinHere(Db shop) {
+        shop.sql("""
+                UPDATE outbox_state SET pinned_to = regexp_replace(
+                    replace(pinned_to, 'shop', current_database()), '[0-9]+$', (pg_control_system()).system_identifier::text)""");
+    }
+
+    private void assertNoticesAnotherLastEntry() {
+        Db reports = load(recorded("mirror.sql"));
+        reports.sql("UPDATE invoices_state SET last_entry = regexp_replace(last_entry, '@[0-9]+$', '@5')");
+        assertStops(MIRROR + " --consumer reverted", reports, "--rebuild");
+    }
+
+    private void assertStops(String command, Db db, String remedy) {
+        try (DatabaseCommands commands = new DatabaseCommands(node.url())) {
+            assertThat(commands.of(command + " --once --database " + db.url()).output(1))
+                    .contains(remedy);
+        }
+    }
+
+    private void migrateIfAsked(Db shop, Db reports, String mirror) {
+        if (migratesFirst) {
+            shop.sql(Program.jar("outbox", "--print-migration").output());
+            reports.sql(Program.jar("mirror", mirror, "--print-migration").output());
+        }
     }
 
     private List<String> createdBy(String command) throws IOException {

@@ -3,10 +3,15 @@ package io.replicatedlog.system.promises;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.backup.Restore;
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.Feed;
+import io.replicatedlog.client.Level;
+import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Alone;
@@ -120,6 +125,9 @@ class LastReleaseIT {
             assertThat(node.get("/api/v1/streams/half-trimmed?from=0").status()).isEqualTo(410);
             assertThat(read(node, "/api/v1/streams/order-1?from=0"))
                     .isEqualTo(streams(entries).get("order-1"));
+            if (release.hasPinsAndLastEntries()) {
+                assertResumesAtBookmarks(updated, data.bookmarks());
+            }
             assertContinuesTheConsumer(updated, data.handled(), entries);
             assertHoldsAndExtendsStreams(
                     node,
@@ -129,6 +137,31 @@ class LastReleaseIT {
             assertContinuesTheEvidence(updated, data.handled().get(0));
             assertThat(index).as("the index is not built again").hasContent(recordedIndex);
         }
+    }
+
+    private static void assertResumesAtBookmarks(LibertyNode node, List<String> stored) {
+        assertThat(stored).hasSizeGreaterThan(1);
+        try (var log = io.replicatedlog.client.LogClient.of(node.url())) {
+            Feed orders = log.feed("order-*");
+            for (int i = 0; i < stored.size(); i++) {
+                String text = stored.get(i);
+                assertThat(bookmarksAfter(orders, text)).isEqualTo(stored.subList(i + 1, stored.size()));
+            }
+            String ofAnotherEpoch = stored.get(stored.size() - 1).replaceFirst("@\\d+$", "@0");
+            assertThatThrownBy(() -> bookmarksAfter(orders, ofAnotherEpoch))
+                    .hasCauseInstanceOf(LogReplacedException.class);
+        }
+    }
+
+    private static List<String> bookmarksAfter(Feed feed, String bookmark) {
+        return feed
+                .read(Bookmark.parse(bookmark), 100, Level.LINEARIZABLE)
+                .toCompletableFuture()
+                .join()
+                .entries()
+                .stream()
+                .map(entry -> entry.bookmark().text())
+                .toList();
     }
 
     private static void assertContinuesTheConsumer(LibertyNode node, List<Long> handled, List<Entry> entries) {

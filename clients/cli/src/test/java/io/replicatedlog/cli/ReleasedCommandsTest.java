@@ -22,7 +22,7 @@ class ReleasedCommandsTest {
     private final Set<String> required = new TreeSet<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"0b6fb25", "2b20664", "baf8c3c", "f84037f"})
+    @ValueSource(strings = {"0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028"})
     void shouldStillHaveEveryCommandAndOptionAndRequireNoMore(String release) throws IOException {
         describe("replicated-log", Program.parser(null).getCommandSpec());
         Path list = Path.of("../../src/test/released", release, "lists/jar-commands.txt");

@@ -1,0 +1,120 @@
+package io.replicatedlog.system.clients;
+
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.replicatedlog.released.PublicApi;
+import io.replicatedlog.released.Release;
+import io.replicatedlog.released.ReleasedList;
+import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.Postgres.Db;
+import io.replicatedlog.system.fixture.Program;
+import io.replicatedlog.system.fixture.SharedCluster;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A Spring Boot service that was compiled against a release runs with the present libraries, without being compiled again. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
+
+    private static final String STARTER = "clients/spring/target/replicated-log-spring-boot-starter.jar";
+    private static final List<String> PRESENT = List.of(
+            STARTER,
+            "clients/java/target/replicated-log-client.jar",
+            "clients/postgres/target/replicated-log-postgres.jar",
+            "store/target/replicated-log-store.jar");
+
+    @TempDir
+    private static Path folder;
+
+    @ParameterizedTest
+    @EnumSource(from = "WITH_FRAMEWORKS")
+    void shouldRunTheListenersTheOutboxAndTheMirror(Release release) throws IOException, SQLException {
+        assertThat(primary.post("/api/test/clean", "").status()).isEqualTo(200);
+        List<String> expected = Files.readAllLines(release.file("service/output.txt"));
+        try (Postgres postgres = new Postgres()) {
+            Db db = postgres.newDatabase();
+            try (Program service = service(release, db).start()) {
+                soon().failFast(() -> assertThat(service.isAlive())
+                                .as(service.printed())
+                                .isTrue())
+                        .untilAsserted(
+                                () -> assertThat(service.printed().lines().filter(line -> line.startsWith("> ")))
+                                        .as(service.printed())
+                                        .containsExactlyInAnyOrderElementsOf(expected));
+
+                soon().until(() -> db.sql("SELECT tablename FROM pg_tables").contains("ticket_history"));
+                soon().untilAsserted(() -> assertThat(
+                                db.sql("SELECT data ->> 'type' FROM ticket_history ORDER BY log_offset"))
+                        .containsExactly("ticketOpened", "assigned", "closed"));
+                assertThat(db.one("SELECT pinned_to FROM ticket_outbox_state")).startsWith(db.name);
+            }
+        }
+    }
+
+    /** The other lists of classes are in {@code JavaApiTest}, whose class path lacks Spring. */
+    @Test
+    void shouldStillHaveEveryPublicClassOfTheStarter() throws IOException {
+        List<URL> jars = new ArrayList<>();
+        for (String jar : classPath(Release.last())) {
+            jars.add(Path.of(jar).toUri().toURL());
+        }
+        try (URLClassLoader loader =
+                        new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+                JarFile starter = new JarFile(STARTER)) {
+            ReleasedList.assertStillThereSince(
+                    Release.WITH_FRAMEWORKS,
+                    "spring-api.txt",
+                    PublicApi.of(new ClassFileImporter().importJar(starter), loader));
+        }
+    }
+
+    private static Program service(Release release, Db db) throws IOException, SQLException {
+        try (Connection connection = db.connect()) {
+            return Program.java(String.join(File.pathSeparator, classPath(release)), "tickets.TicketsApplication")
+                    .with("REPLICATEDLOG_CLIENT_NODES", cluster.primary().url())
+                    .with("JDBC_URL", connection.getMetaData().getURL())
+                    .with("PGUSER", connection.getMetaData().getUserName())
+                    .with("PGPASSWORD", Postgres.PASSWORD);
+        }
+    }
+
+    private static List<String> classPath(Release release) throws IOException {
+        List<String> jars = new ArrayList<>(PRESENT);
+        jars.add(release.file("service/tickets.jar").toString());
+        jars.addAll(ownLibraries(release));
+        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .filter(jar -> jar.matches(".*/(jakarta\\.json-api|parsson)-[^/]*\\.jar"))
+                .forEach(jars::add);
+        return jars;
+    }
+
+    /** Spring, Jackson and the JDBC driver stay at the versions that the service was built with. */
+    private static List<String> ownLibraries(Release release) throws IOException {
+        Path list = folder.resolve(release + ".class-path");
+        if (!Files.exists(list)) {
+            new Program("mvn", "-B", "-q", Program.dependencyPlugin("build-classpath"), "-Dmdep.outputFile=" + list)
+                    .with("MAVEN_OPTS", "-XX:TieredStopAtLevel=1")
+                    .in(release.file("service"))
+                    .output();
+        }
+        return List.of(Files.readString(list).strip().split(File.pathSeparator));
+    }
+}
