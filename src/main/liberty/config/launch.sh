@@ -65,7 +65,28 @@ fi
 )
 
 # Only dev mode, whose application is a list of files, needs the server to watch for changes.
-[ -e "$SERVER_CONFIG_DIR/apps/replicated-log.war.xml" ] || export UPDATE_TRIGGER="${UPDATE_TRIGGER:-disabled}"
+if [ -e "$SERVER_CONFIG_DIR/apps/replicated-log.war.xml" ]; then
+  export LIBERTY_DEV_MODE=true
+else
+  export UPDATE_TRIGGER="${UPDATE_TRIGGER:-disabled}"
+  # The server would close the application's archives after a moment, and then need a free descriptor to load a class.
+  # These times are about ten years, in nanoseconds.
+  JVM_ARGS="-Dzip.reaper.quick.pend.min=0 -Dzip.reaper.quick.pend.max=0 ${JVM_ARGS-}"
+  JVM_ARGS="-Dzip.reaper.slow.pend.min=300000000000000000 -Dzip.reaper.slow.pend.max=310000000000000000 $JVM_ARGS"
+fi
+
+# Clients must not use up the file descriptors. The node keeps 1,024 for its libraries and its index, and an eighth for segments.
+# A connection can take two, because a secondary forwards requests. The server applies its limit to each port.
+# shellcheck disable=SC3045 # dash, bash and BusyBox have this option
+descriptors=$(ulimit -H -n) # Java raises its soft limit to this one
+case $descriptors in '' | *[!0-9]*) descriptors=10240 ;; esac # Java's own maximum on macOS
+SAFE_CONNECTIONS=$(((descriptors - 1024 - descriptors / 8) / 2))
+[ "${TLS-}" != on ] || [ "${HTTP_PORT-}" = -1 ] || SAFE_CONNECTIONS=$((SAFE_CONNECTIONS / 2))
+export SAFE_CONNECTIONS=$((SAFE_CONNECTIONS < 64 ? 64 : SAFE_CONNECTIONS))
+# The application reports a value that is not a number.
+if [ "${HTTP_MAX_CONNECTIONS-25000}" -gt "$SAFE_CONNECTIONS" ] 2>/dev/null; then
+  export HTTP_MAX_CONNECTIONS="$SAFE_CONNECTIONS"
+fi
 
 # The server's agent inspects each class that is loaded, and no node needs it. The server's script has read this variable already.
 # shellcheck disable=SC2034

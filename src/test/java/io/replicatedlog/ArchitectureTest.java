@@ -69,6 +69,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("calls", List.of());
         DEPENDENCIES.put("backup", List.of("identity", "log", "calls"));
         DEPENDENCIES.put("tracing", List.of());
+        DEPENDENCIES.put("fatal", List.of());
         DEPENDENCIES.put("time", List.of());
         DEPENDENCIES.put("settings", List.of("log"));
         DEPENDENCIES.put("threads", List.of("time"));
@@ -275,7 +276,11 @@ class ArchitectureTest {
     @ParameterizedTest
     @MethodSource("packages")
     void shouldUseOnlyPackagesBelow(String name) {
-        mayUse(name, DEPENDENCIES.get(name)).check(CLASSES);
+        mayUse(
+                        name,
+                        Stream.concat(Stream.of("fatal"), DEPENDENCIES.get(name).stream())
+                                .toList())
+                .check(CLASSES);
     }
 
     static Stream<String> packages() {

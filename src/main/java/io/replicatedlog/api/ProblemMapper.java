@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.access.AccessRefusedException;
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.Problem.Appended;
@@ -100,6 +101,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
 
     @Override
     public Response toResponse(Throwable failure) {
+        BrokenClasses.check(failure);
         if (failure instanceof WebApplicationException || failure instanceof Error || isCalled()) {
             return answer(failure);
         }
@@ -202,6 +204,7 @@ public class ProblemMapper implements ExceptionMapper<Throwable> {
     }
 
     static Problem unexpected(Throwable failure) {
+        BrokenClasses.check(failure);
         String incident = UUID.randomUUID().toString();
         LOG.log(SEVERE, "A request failed, incident " + incident, failure);
         return Problem.of(ProblemType.INTERNAL, "The cause is in the node's log under incident " + incident);

@@ -4,6 +4,7 @@ import static io.replicatedlog.protocol.IdleConnections.MAX_IDLE_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
@@ -110,6 +111,7 @@ final class ChannelPeer implements Peer {
                 release(taken, clock.nowMs() - startMs);
                 return CompletableFuture.completedFuture(answer);
             } catch (IOException | RuntimeException | Error e) {
+                BrokenClasses.check(e);
                 failed(taken, Failure.describe(e), e);
                 if (Failure.isTimeout(e)) {
                     return CompletableFuture.failedFuture(e);
@@ -183,6 +185,7 @@ final class ChannelPeer implements Peer {
             }
             scheduler.after(MAX_IDLE_MS, () -> endIfIdle(next));
         } catch (IOException | RuntimeException | Error e) {
+            BrokenClasses.check(e);
             failed(next, Failure.describeOpening(e), e);
         }
     }
@@ -209,6 +212,7 @@ final class ChannelPeer implements Peer {
                 }
             });
         } catch (IOException | RuntimeException | Error e) {
+            BrokenClasses.check(e);
             failed(checked, Failure.describe(e), e);
         }
     }

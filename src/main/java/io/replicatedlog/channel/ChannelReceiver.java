@@ -3,6 +3,7 @@ package io.replicatedlog.channel;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.protocol.Acknowledgement;
 import io.replicatedlog.protocol.Batch;
@@ -52,6 +53,7 @@ final class ChannelReceiver implements AutoCloseable {
         try {
             threads.execute(() -> run(channel, id, primary, store));
         } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+            BrokenClasses.check(e);
             LOG.log(FINE, "No thread is free for a channel", e);
             channel.close();
         }

@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
@@ -114,6 +115,7 @@ final class TakeOver {
                         .whenComplete(this::fetched);
             }
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             done.completeExceptionally(e);
         }
     }
@@ -127,6 +129,7 @@ final class TakeOver {
             }
             executor.execute(this::step);
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             done.completeExceptionally(e);
         }
     }

@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.SEVERE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.time.Scheduler;
 import java.util.LinkedHashMap;
@@ -118,6 +119,7 @@ public final class Heartbeats {
         try {
             return poll.probe().ask();
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             return CompletableFuture.failedFuture(e);
         }
     }
@@ -133,6 +135,7 @@ public final class Heartbeats {
                         miss.map(Miss::why).orElse("answered"));
             }
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             LOG.log(SEVERE, "Handling a heartbeat of " + member + " failed; the next one follows", e);
         }
     }

@@ -1,5 +1,6 @@
 package io.replicatedlog.http;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.settings.BodyHeap;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.threads.NodeThreads;
@@ -114,6 +115,7 @@ public class RequestBodies {
                 try {
                     made.complete(reading.read());
                 } catch (IOException | RuntimeException | Error e) {
+                    BrokenClasses.check(e);
                     made.completeExceptionally(e);
                 }
             });

@@ -3,6 +3,7 @@ package io.replicatedlog.http;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.SEVERE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.log.ReplicatedLogException;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.TrimmedException;
@@ -31,6 +32,7 @@ public record StreamedBody(StreamingOutput body, Transfer transfer) implements S
             }
             abort(e);
         } catch (IOException | RuntimeException | Error e) {
+            BrokenClasses.check(e);
             abort(e);
         }
     }

@@ -1,8 +1,10 @@
 package io.replicatedlog.lifecycle;
 
 import static jakarta.interceptor.Interceptor.Priority.LIBRARY_BEFORE;
+import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.ReplicationBean;
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.FileLimit;
@@ -31,6 +33,9 @@ public class NodeStartup {
 
     /** The exit status of a node whose storage cannot be used, after EX_IOERR of sysexits.h. */
     private static final int UNUSABLE_STORAGE = 74;
+
+    /** The exit status of a node that only a restart can repair, after EX_SOFTWARE of sysexits.h. */
+    private static final int BROKEN_CLASS = 70;
 
     @Inject
     private Config settings;
@@ -79,9 +84,25 @@ public class NodeStartup {
                     + " would: an odd number is enough");
         }
         FileLimit.warning(config.bounds().maxConnections()).ifPresent(LOG::warning);
+        if (!Boolean.parseBoolean(System.getenv("LIBERTY_DEV_MODE"))) { // where each save replaces class files
+            BrokenClasses.whenFound(NodeStartup::exit);
+        }
         replication.start();
         stop.register();
         new IdleHeap().watch(threads);
+    }
+
+    /** Skips the graceful shutdown, which may need the broken class. To the other nodes, this is a crash. */
+    private static void exit(LinkageError broken) {
+        try {
+            LOG.log(
+                    SEVERE,
+                    "Node stops, a class failed to load and only a restart repairs that: " + broken
+                            + ". Check the limit of open files (ulimit -n), and that no program deletes the server's files",
+                    broken);
+        } finally {
+            Runtime.getRuntime().halt(BROKEN_CLASS);
+        }
     }
 
     /**

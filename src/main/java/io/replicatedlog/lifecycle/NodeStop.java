@@ -4,6 +4,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.api.forward.AppendForwarder;
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.http.Shutdown;
 import io.replicatedlog.protocol.Failure;
 import io.replicatedlog.settings.NodeConfig;
@@ -77,6 +78,7 @@ public class NodeStop {
     }
 
     private void stop() throws InterruptedException {
+        BrokenClasses.whenFound(broken -> {}); // a stopped application cannot load classes
         node.leadership().stop();
         threads.replaceServerThreads();
         try {

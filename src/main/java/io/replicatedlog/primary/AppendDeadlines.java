@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.util.OptionalLong;
@@ -53,6 +54,7 @@ public final class AppendDeadlines {
         try {
             nextCheck = scheduler.after(Math.max(0, nextCheckMs - nowMs), this::expire);
         } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+            BrokenClasses.check(e);
             noneIsScheduled();
             LOG.log(FINE, "Cannot schedule the deadline check; the next append schedules it", e);
         }

@@ -3,6 +3,7 @@ package io.replicatedlog.primary;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.heartbeat.Health;
 import io.replicatedlog.heartbeat.NodeIds;
 import io.replicatedlog.identity.Epoch;
@@ -160,6 +161,7 @@ public final class SecondaryReplicator {
             try {
                 services.executor().execute(() -> sendNotice(call.get()));
             } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+                BrokenClasses.check(e);
                 LOG.log(FINE, e, () -> "Cannot send the committed offset to " + member);
             }
         }
@@ -182,6 +184,7 @@ public final class SecondaryReplicator {
         try {
             services.executor().execute(() -> run(call));
         } catch (RuntimeException | Error e) { // also an Error: the system may be out of threads
+            BrokenClasses.check(e);
             String why = "this node cannot start a thread for the call: " + e.getMessage();
             failed(call, Optional.empty(), new NotAcknowledgedException(why, false));
         }
@@ -249,6 +252,7 @@ public final class SecondaryReplicator {
             }
             send(call, batch, round);
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             // Also an Error: otherwise this call would never end, and replication would stop for ever.
             failed(call, Optional.empty(), e);
         }
@@ -283,6 +287,7 @@ public final class SecondaryReplicator {
                 answered(call, batch, round, acknowledgement);
             }
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             failed(call, Optional.of(batch), e);
         }
     }
@@ -399,6 +404,7 @@ public final class SecondaryReplicator {
             try {
                 retry = services.scheduler().after(delayMs, this::wake);
             } catch (RuntimeException | Error e) {
+                BrokenClasses.check(e);
                 LOG.log(FINE, "Cannot schedule the next attempt; the next append or heartbeat starts it", e);
             }
         }

@@ -1,6 +1,7 @@
 package io.replicatedlog.protocol;
 
 import io.replicatedlog.calls.ConnectionFault;
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.log.ReplicatedLogException;
 import jakarta.ws.rs.WebApplicationException;
 import java.io.IOException;
@@ -50,12 +51,14 @@ public final class Failure {
         try {
             return call.get();
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             return CompletableFuture.failedFuture(e);
         }
     }
 
     /** Removes the {@link CompletionException} around the failure of a stage. */
     public static Throwable unwrap(Throwable failure) {
+        BrokenClasses.check(failure);
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 

@@ -1,28 +1,26 @@
 package io.replicatedlog.runtime;
 
-import com.sun.management.UnixOperatingSystemMXBean;
-import java.lang.management.ManagementFactory;
 import java.util.Optional;
 
-/** The operating system's limit of open files for this process; connections count as files. */
+/** Reports how the limit of open files restricts connections. {@code launch.sh} computes the cap, before the server opens a port. */
 public final class FileLimit {
 
     private FileLimit() {}
 
-    /**
-     * The warning for an operator if the limit is below the number of connections; empty if it is not, or is unknown.
-     */
+    /** The warning for an operator; empty if there are enough descriptors for this many connections, or the limit is unknown. */
     public static Optional<String> warning(int connections) {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-                ? warning(connections, system.getMaxFileDescriptorCount())
-                : Optional.empty();
+        return Optional.ofNullable(System.getenv("SAFE_CONNECTIONS"))
+                .flatMap(safe -> warning(connections, Long.parseLong(safe)));
     }
 
-    static Optional<String> warning(int connections, long files) {
-        return connections > files
-                ? Optional.of("HTTP_MAX_CONNECTIONS is " + connections + ", but this process may open " + files
-                        + " files; the system refuses connections and files beyond that. Raise the limit (ulimit -n) or"
-                        + " lower HTTP_MAX_CONNECTIONS")
-                : Optional.empty();
+    static Optional<String> warning(int connections, long safe) {
+        if (connections < safe) {
+            return Optional.empty();
+        }
+        return Optional.of("HTTP_MAX_CONNECTIONS is " + connections
+                + (connections == safe
+                        ? ", the most that the limit of open files allows. To accept more connections, raise that limit (ulimit -n)"
+                        : ", but the limit of open files allows only " + safe
+                                + ". Raise the limit (ulimit -n) or lower HTTP_MAX_CONNECTIONS"));
     }
 }

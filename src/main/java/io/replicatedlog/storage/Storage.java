@@ -2,6 +2,7 @@ package io.replicatedlog.storage;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.DivergenceFile;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
@@ -397,6 +398,7 @@ public final class Storage implements AutoCloseable {
 
     /** Reports a failure once. It may change: a log that cannot be reopened may prove to be damaged. */
     private void report(StorageException failure) {
+        BrokenClasses.check(failure);
         String why = failure.getMessage();
         if (signals.liveness()
                 .failure(Liveness.Cause.STORAGE)

@@ -1,5 +1,6 @@
 package io.replicatedlog.storage;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.DiskFile;
 import io.replicatedlog.time.Clock;
@@ -11,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Measures how long the disk keeps callers waiting, because a hanging disk reports no error. Thread-safe; adds no
- * waiting of its own.
+ * Measures how long the disk keeps callers waiting, because a hanging disk reports no error. Whatever the disk throws
+ * reaches the caller as an {@link IOException}. Thread-safe; adds no waiting of its own.
  */
 final class WatchedDisk implements Disk {
 
@@ -53,6 +54,9 @@ final class WatchedDisk implements Disk {
         waits.add(wait);
         try {
             return call.run();
+        } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
+            throw new IOException(e);
         } finally {
             waits.remove(wait);
         }

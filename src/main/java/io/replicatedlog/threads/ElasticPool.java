@@ -2,6 +2,7 @@ package io.replicatedlog.threads;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
@@ -64,6 +65,7 @@ final class ElasticPool {
             resize(threads, Math.max(few, Math.min(most, wanted(threads))));
             return waited == null && threads.getCorePoolSize() == few ? IDLE_LOOK_MS : LOOK_MS;
         } catch (RuntimeException | Error e) { // an Error too: the system may have no free thread
+            BrokenClasses.check(e);
             LOG.log(FINE, e, () -> "Cannot resize the threads for " + purpose + "; the next look tries again");
             return LOOK_MS;
         }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.SEVERE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.time.Scheduler;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
@@ -159,7 +160,7 @@ public class NodeThreads implements Executor, Scheduler {
 
     /** Threads that read the bodies of slow senders, and the channel from the primary. Refuses a task while all of them are busy. */
     public Executor bodies() {
-        return bodies;
+        return task -> bodies.execute(() -> BrokenClasses.run(task));
     }
 
     /**
@@ -182,7 +183,7 @@ public class NodeThreads implements Executor, Scheduler {
 
     private Runnable schedule(long delayMs, Runnable task) {
         try {
-            Future<?> scheduled = timer.schedule(task, delayMs, MILLISECONDS);
+            Future<?> scheduled = timer.schedule(() -> BrokenClasses.run(task), delayMs, MILLISECONDS);
             return () -> scheduled.cancel(false);
         } catch (RejectedExecutionException e) {
             LOG.log(FINE, "The node is stopping; a task was not scheduled", e);
@@ -194,6 +195,7 @@ public class NodeThreads implements Executor, Scheduler {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
+            BrokenClasses.check(e);
             LOG.log(SEVERE, "A scheduled task failed", e);
         }
     }

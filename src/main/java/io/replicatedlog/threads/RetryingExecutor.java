@@ -4,6 +4,7 @@ import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.WARNING;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.time.Scheduler;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -39,7 +40,7 @@ public final class RetryingExecutor implements Executor, Scheduler {
         @Override
         public void run() {
             if (compareAndSet(false, true)) {
-                task.run();
+                BrokenClasses.run(task);
             }
         }
 

@@ -2,6 +2,7 @@ package io.replicatedlog.threads;
 
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.fatal.BrokenClasses;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.logging.Logger;
@@ -43,6 +44,7 @@ public final class WakeableTask {
             try {
                 executor.execute(this::run);
             } catch (RuntimeException | Error e) { // an Error too: the system may have no free thread
+                BrokenClasses.check(e);
                 state.compareAndSet(State.STARTED, State.IDLE);
                 LOG.log(FINE, "A task was refused; the next wake-up tries again", e);
             }

@@ -10,13 +10,12 @@ class FileLimitTest {
     @Test
     void shouldWarnIfTheSystemAllowsFewerFilesThanConnections() {
         assertThat(FileLimit.warning(25_000, 1_024).orElseThrow())
-                .contains("HTTP_MAX_CONNECTIONS is 25000", "may open 1024 files", "ulimit -n");
-        assertThat(FileLimit.warning(25_000, 25_000)).isEmpty();
+                .contains("HTTP_MAX_CONNECTIONS is 25000", "allows only 1024", "ulimit -n");
+        assertThat(FileLimit.warning(25_000, 25_001)).isEmpty();
     }
 
     @Test
-    void shouldReadTheLimitOfTheSystem() {
-        assertThat(FileLimit.warning(1)).isEmpty();
-        assertThat(FileLimit.warning(Integer.MAX_VALUE)).isPresent();
+    void shouldSayThatConnectionsAreCapped() {
+        assertThat(FileLimit.warning(384, 384).orElseThrow()).contains("is 384, the most", "ulimit -n");
     }
 }

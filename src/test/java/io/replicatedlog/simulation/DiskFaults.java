@@ -19,7 +19,7 @@ final class DiskFaults {
         this.run = run;
     }
 
-    /** Lets a disk hang, fill up, or fail to force writes. */
+    /** Lets a disk hang, fill up, run out of file descriptors, or fail to force writes. */
     void failOne() {
         if (run.kind.isInMemory()) {
             return;
@@ -30,7 +30,9 @@ final class DiskFaults {
             node.disk.hang(run.random.nextLong(3 * Run.MAX_FAULT_MS));
             return;
         }
-        if (fault == 1) {
+        if (fault == 1 && run.time.nowMs() % 3 == 0) {
+            node.disk.exhaustDescriptors();
+        } else if (fault == 1) {
             node.disk.fill();
         } else {
             node.disk.failForces();

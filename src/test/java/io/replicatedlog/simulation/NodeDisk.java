@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.log.disk.SimulatedDisk;
+import io.replicatedlog.log.disk.SimulatedDisk.Thrown;
 import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.runtime.ReadOnlyMode;
@@ -19,6 +20,7 @@ final class NodeDisk {
 
     private static final long CAPACITY_BYTES = 1_000_000;
     private static final long RESERVE_BYTES = 2_000;
+    private static final List<Thrown> THROWN = List.of(Thrown.IO_EXCEPTION, Thrown.RUNTIME_EXCEPTION, Thrown.ERROR);
 
     private final Machine machine;
     private final Run run;
@@ -266,8 +268,14 @@ final class NodeDisk {
 
     void failForces() {
         hasFailed = true;
+        files.failWith(THROWN.get((int) (run.time.nowMs() % THROWN.size())));
         files.failForces();
         run.count(Fault.FORCES_FAIL);
+    }
+
+    void exhaustDescriptors() {
+        hasFailed = true;
+        files.exhaustDescriptors();
     }
 
     void fill() {

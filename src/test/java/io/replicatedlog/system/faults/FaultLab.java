@@ -59,6 +59,8 @@ final class FaultLab implements AutoCloseable {
         TRIMMED,
         /** An operator erases a stream and some entries. The nodes rewrite their files during the other faults. */
         ERASED,
+        /** Ends after a few seconds, so the other faults meet a node that has been through it. */
+        NO_DESCRIPTORS,
         LINKS_200_MS,
         LINK_1_MBIT,
         PACKETS_LOST,
@@ -183,6 +185,9 @@ final class FaultLab implements AutoCloseable {
         if (places.subList(0, 2).stream().anyMatch(place -> place.disk.isEmpty())) {
             possible.remove(Fault.DISK_FULL);
         }
+        if (!DescriptorShortage.isPossible()) {
+            possible.remove(Fault.NO_DESCRIPTORS);
+        }
         if (!ForceFaults.arePossible()) {
             possible.removeAll(EnumSet.of(Fault.FORCES_SLOW, Fault.FORCES_FAIL, Fault.FORCES_HANG));
         }
@@ -252,6 +257,12 @@ final class FaultLab implements AutoCloseable {
             case PACKETS_REPEATED ->
                 places.forEach(each -> each.network.orElseThrow().repeat());
             case DISK_FULL -> places.get(random.nextInt(2)).disk.orElseThrow().fill();
+            case NO_DESCRIPTORS -> {
+                DescriptorShortage shortage = new DescriptorShortage(node);
+                try (shortage) {
+                    Pause.ofMs(3_000);
+                }
+            }
             case FORCES_SLOW -> trace(node, ForceFaults.SLOW);
             case FORCES_FAIL -> trace(node, ForceFaults.FAIL);
             case FORCES_HANG -> trace(node, ForceFaults.HANG);
@@ -275,7 +286,7 @@ final class FaultLab implements AutoCloseable {
         return switch (fault) {
             case PRIMARY_KILLED, PRIMARY_STOPPED, PRIMARY_FROZEN -> !primary.isRunning();
             case SECONDARY_KILLED, SECONDARY_FROZEN -> !secondary.isRunning();
-            case FORCES_SLOW, FORCES_FAIL, FORCES_HANG -> !node.isRunning();
+            case NO_DESCRIPTORS, FORCES_SLOW, FORCES_FAIL, FORCES_HANG -> !node.isRunning();
             case MEMBER_LEAVES_AND_RETURNS -> !secondary.isRunning() || !primary.isRunning();
             case BIT_FLIPPED -> !node.isRunning() || node.segments().size() < 2;
             default -> false;

@@ -3,6 +3,8 @@ package io.replicatedlog.system.faults;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyNode;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** Faults of a process's forces: strace changes the system call behind them until it is stopped. */
 public final class ForceFaults {
@@ -39,9 +41,13 @@ public final class ForceFaults {
         return inject(node.pid(), what);
     }
 
-    private static Process inject(long pid, String what) {
-        return Command.start(
-                "attached",
+    /** Affects only the calls for one file. */
+    public static Process injectIntoFile(LibertyNode node, String what, Path file) {
+        return inject(node.pid(), what, "-P", file.toString());
+    }
+
+    private static Process inject(long pid, String what, String... options) {
+        Stream<String> command = Stream.of(
                 "strace",
                 "-f",
                 "-o",
@@ -52,5 +58,7 @@ public final class ForceFaults {
                 "inject=fdatasync:" + what,
                 "-p",
                 Long.toString(pid));
+        return Command.start(
+                "attached", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 }

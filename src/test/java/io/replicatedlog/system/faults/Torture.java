@@ -34,6 +34,10 @@ class Torture {
                             && possible.contains(Fault.PRIMARY_CUT_OFF)) { // few others show a false refusal
                         faults.add(Fault.PRIMARY_CUT_OFF);
                     }
+                    if (random.nextInt(4) == 0
+                            && possible.contains(Fault.NO_DESCRIPTORS)) { // its harm shows in later faults
+                        faults.add(Fault.NO_DESCRIPTORS);
+                    }
                     System.out.printf("torture: %tT %s%n", LocalTime.now(), faults);
                     lab.inject(faults);
                 }

@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.TooManyFilesException;
 import io.replicatedlog.log.disk.Disk;
 import java.io.IOException;
 import java.net.URI;
@@ -31,6 +32,7 @@ public final class IdentityFile implements IdentityStore {
             List.of("replicated-log identity 5", "replicated-log identity 6", "replicated-log identity 7");
 
     private final Disk disk;
+    private final Optional<StorageException> undescribed = Optional.of(StorageException.undescribed());
     private volatile Identity identity;
 
     /** True if the last write failed; then the file has either the old or the new identity. */
@@ -92,6 +94,7 @@ public final class IdentityFile implements IdentityStore {
         if (next.equals(identity) && !inDoubt) {
             return next;
         }
+        boolean wasInDoubt = inDoubt;
         try {
             inDoubt = true;
             disk.replace(NAME, encode(next));
@@ -99,10 +102,16 @@ public final class IdentityFile implements IdentityStore {
             identity = next;
             failure = Optional.empty();
             return next;
-        } catch (IOException e) {
+        } catch (TooManyFilesException e) {
+            inDoubt = wasInDoubt;
+            throw StorageException.failed("Cannot write " + disk.locate(NAME), e);
+        } catch (Throwable e) {
+            boolean isHarmless = e instanceof NoSpaceException && next.equals(identity.committed(next.committed()));
+            if (!isHarmless && failure.isEmpty()) {
+                failure = undescribed;
+            }
             StorageException failed = StorageException.failed("Cannot write " + disk.locate(NAME), e);
-            boolean isOnlyCommitted = next.equals(identity.committed(next.committed()));
-            if (!(e instanceof NoSpaceException && isOnlyCommitted)) {
+            if (!isHarmless) {
                 failure = Optional.of(failed);
             }
             throw failed;
@@ -125,7 +134,7 @@ public final class IdentityFile implements IdentityStore {
 
     /**
      * The failure of a write, until a later one succeeds. A full disk that only lacks the space for a higher committed
-     * offset is no failure: the node works without that offset.
+     * offset is no failure: the node works without that offset. Neither is a shortage of file descriptors.
      */
     public Optional<StorageException> failure() {
         return failure;

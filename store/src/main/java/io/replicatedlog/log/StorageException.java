@@ -1,5 +1,6 @@
 package io.replicatedlog.log;
 
+import java.io.IOException;
 import java.util.OptionalLong;
 
 /**
@@ -24,6 +25,11 @@ public final class StorageException extends ReplicatedLogException {
         super(message, cause);
         this.kind = kind;
         this.segment = segment;
+    }
+
+    /** Stands for a failure until it has been described. Create it in advance, because describing a failure can fail too. */
+    public static StorageException undescribed() {
+        return new StorageException("A disk operation did not complete", Kind.FAILED, -1, null);
     }
 
     /** The file system refused an operation. */
@@ -70,6 +76,7 @@ public final class StorageException extends ReplicatedLogException {
     }
 
     private static String describe(String what, Throwable cause) {
-        return what + " (" + cause.getMessage() + ")";
+        boolean isExpected = cause instanceof IOException || cause instanceof ReplicatedLogException;
+        return what + " (" + (isExpected ? cause.getMessage() : cause.toString()) + ")";
     }
 }

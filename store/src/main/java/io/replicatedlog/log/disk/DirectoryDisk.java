@@ -10,6 +10,7 @@ import io.replicatedlog.log.NoSpaceException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -41,6 +42,12 @@ public final class DirectoryDisk implements Disk {
     private final Optional<Object> directoryKey;
     private final FileAttribute<?>[] ofNewFiles;
 
+    /**
+     * The directory itself; {@code null} on Windows. It stays open, so that the fsync after a rename needs no free descriptor.
+     * Unlike a {@link FileChannel}, this kind of channel survives an interrupt.
+     */
+    private final AsynchronousFileChannel names;
+
     /** Both are guarded by the monitor. */
     private FileChannel lock;
 
@@ -65,6 +72,9 @@ public final class DirectoryDisk implements Disk {
             if (made) {
                 forceDirectory(this.directory.getParent());
             }
+            this.names = PosixFiles.isPosix(this.directory)
+                    ? explained(this.directory, () -> AsynchronousFileChannel.open(this.directory))
+                    : null;
         } catch (IOException e) {
             lock.close();
             throw e;
@@ -192,7 +202,9 @@ public final class DirectoryDisk implements Disk {
 
     @Override
     public void force() throws IOException {
-        forceDirectory(directory);
+        if (names != null) {
+            explained(directory, () -> names.force(true));
+        }
     }
 
     @Override
@@ -207,7 +219,9 @@ public final class DirectoryDisk implements Disk {
 
     @Override
     public synchronized void close() throws IOException {
-        lock.close();
+        try (names) {
+            lock.close();
+        }
     }
 
     private static void forceDirectory(Path directory) throws IOException {

@@ -1,6 +1,7 @@
 package io.replicatedlog.log.disk;
 
 import io.replicatedlog.log.NoSpaceException;
+import io.replicatedlog.log.TooManyFilesException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -56,6 +57,9 @@ final class FileErrors {
         String file =
                 e instanceof FileSystemException named && named.getFile() != null ? named.getFile() : path.toString();
         String what = describe(e);
+        if (what.startsWith("Too many open files")) {
+            return new TooManyFilesException(file, e);
+        }
         if (NoSpaceErrors.isNoSpace(path, what)) {
             return new NoSpaceException("no space left on device: " + file, e);
         }

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -19,10 +20,7 @@ final class NoSpaceErrors {
     /** Less than the smallest allocation of any file system. */
     private static final long NO_BYTES = 512;
 
-    /**
-     * Determined at startup, because later the process may have no free file handle. Empty if the device does not
-     * exist.
-     */
+    /** Empty if the device does not exist, or could not be opened. */
     private static final String TEXT = textOf(ALWAYS_FULL);
 
     private NoSpaceErrors() {}
@@ -46,6 +44,8 @@ final class NoSpaceErrors {
         }
         try (FileChannel full = FileChannel.open(device, WRITE)) {
             full.write(ByteBuffer.allocate(1));
+            return "";
+        } catch (FileSystemException notOpened) {
             return "";
         } catch (IOException e) {
             return e.getMessage() == null ? "" : e.getMessage();

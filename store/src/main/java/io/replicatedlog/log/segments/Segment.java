@@ -90,9 +90,18 @@ final class Segment implements Closeable {
      *     suppressed in it
      */
     void append(Records records) throws IOException {
-        write(records.bytes());
-        for (long offset = records.first(); offset < records.end(); offset++) {
-            index.add(records.sizeAt(offset), records.epochAt(offset), records.kindAt(offset));
+        int size = size();
+        if (isShortened()) { // the write would restore the size, and hide the loss
+            throw new IOException("another program has shortened the file");
+        }
+        try {
+            file.write(size, records.bytes());
+            for (long offset = records.first(); offset < records.end(); offset++) {
+                index.add(records.sizeAt(offset), records.epochAt(offset), records.kindAt(offset));
+            }
+        } catch (Throwable e) {
+            undo(size, e);
+            throw e;
         }
     }
 
@@ -113,12 +122,9 @@ final class Segment implements Closeable {
         if (hasFailed) {
             throw new IOException("a force of this file has failed before");
         }
-        try {
-            file.force();
-        } catch (IOException e) {
-            hasFailed = true;
-            throw e;
-        }
+        hasFailed = true; // unless the call returns normally
+        file.force();
+        hasFailed = false;
     }
 
     /**
@@ -205,24 +211,11 @@ final class Segment implements Closeable {
         file.close();
     }
 
-    private void write(ByteBuffer bytes) throws IOException {
-        int size = size();
-        if (isShortened()) { // the write would restore the size, and hide the loss
-            throw new IOException("another program has shortened the file");
-        }
-        try {
-            file.write(size, bytes);
-        } catch (IOException e) {
-            undo(size, e);
-            throw e;
-        }
-    }
-
     /** Removes a partial write, which the next start could take for entries. */
-    private void undo(int size, IOException cause) {
+    private void undo(int size, Throwable cause) {
         try {
             file.truncate(size);
-        } catch (IOException e) {
+        } catch (Throwable e) {
             cause.addSuppressed(e);
         }
     }

@@ -10,6 +10,7 @@ import io.replicatedlog.log.LogFullException;
 import io.replicatedlog.log.NoSpaceException;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.StorageException;
+import io.replicatedlog.log.TooManyFilesException;
 import io.replicatedlog.log.TrimmedException;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.DiskFile;
@@ -300,13 +301,14 @@ public final class SegmentedLog implements Log, AutoCloseable {
             Segments segments = view.segments();
             int used = segments.active().size();
             if (used > 0 && bytes > diskSpace.segmentBytes(limits.segmentBytes(), sizeInBytes) - used) {
-                write(segments::roll);
+                write(() -> segments.rollOrGrow(bytes));
             }
+            // The log may start inside a group.
+            long nextBoundary = Math.max(view.start(), records.appendBoundaryAtOrBefore(records.end()));
             write(() -> segments.active().append(records));
 
             sizeInBytes = sizeInBytes + bytes;
-            // The log may start inside a group.
-            boundary = Math.max(view.start(), records.appendBoundaryAtOrBefore(records.end()));
+            boundary = nextBoundary;
             view.extend(records.end());
         }
     }
@@ -319,12 +321,14 @@ public final class SegmentedLog implements Log, AutoCloseable {
     private void write(FailureLatch.Step step) {
         try {
             step.run();
-        } catch (IOException | DamagedRecordException e) {
+        } catch (Throwable e) {
             boolean isUndone = e.getSuppressed().length == 0;
             if (isUndone
+                    && e instanceof IOException
                     && (e instanceof NoSpaceException || failure.query(DiskSpace.QUERY_FAILED, diskSpace::isShort))) {
                 throw full();
             }
+            failure.trip();
             String what = "Writing to " + view.segments().active().locate(disk) + " failed";
             StorageException failed = failure.failed(what, e);
             throw isUndone ? failed : StorageException.outcomeUnknown(what, e);
@@ -503,6 +507,8 @@ public final class SegmentedLog implements Log, AutoCloseable {
                     && (watch.suspects(open)
                             || !marker.isIntact()
                             || open.start().isLostFrom(disk));
+        } catch (TooManyFilesException e) {
+            return false; // the next inspection looks again
         } catch (IOException e) {
             return true;
         }
@@ -512,7 +518,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
         synchronized (forcing) {
             synchronized (appending) {
                 failure.check();
-                failure.attempt("The files of the log are not in order", () -> {
+                failure.attemptOrReject("The files of the log are not in order", () -> {
                     watch.check(view.segments());
                     restoreFiles();
                 });
@@ -559,7 +565,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
 
     /** Copies the entries from an offset to a separate file before they are removed from the log. */
     private void saveFrom(long from) {
-        failure.attempt("Cannot save the end of the log before truncating it", () -> {
+        failure.attemptOrReject("Cannot save the end of the log before truncating it", () -> {
             Truncation truncation = view.segments().truncation(from);
             if (!diskSpace.sufficesForCopy(truncation.sizeInBytes())) {
                 throw full();
@@ -685,7 +691,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
     }
 
     private void storeStart(Start next) {
-        failure.attempt("Cannot store the start offset of the log", () -> {
+        failure.attemptOrReject("Cannot store the start offset of the log", () -> {
             try {
                 next.store(disk);
             } catch (NoSpaceException e) {
@@ -703,7 +709,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
         failure.attempt("Cannot create a new segment in " + disk.locate(""), () -> {
             try {
                 view.segments().rollIfUsed();
-            } catch (NoSpaceException e) {
+            } catch (NoSpaceException | TooManyFilesException e) {
                 notices.add(
                         "Trimmed entries still occupy disk space: a new segment does not fit (" + e.getMessage() + ")");
             }
@@ -946,7 +952,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
                     Math.min(boundary, note.map(DurableMarker.Note::committed).orElse(0L));
             marker.write(new DurableMarker.Note(opened.end(), isLossy, diskSpace.isFull(), stored));
             marker.force();
-        } catch (IOException | DamagedRecordException | RuntimeException e) {
+        } catch (Throwable e) {
             opened.close();
             throw e;
         }

@@ -1,6 +1,7 @@
 package io.replicatedlog.log.segments;
 
 import io.replicatedlog.log.NoSpaceException;
+import io.replicatedlog.log.TooManyFilesException;
 import io.replicatedlog.log.disk.Disk;
 import io.replicatedlog.log.disk.DiskFile;
 import java.io.IOException;
@@ -19,6 +20,8 @@ import java.util.stream.LongStream;
  * {@link #roll}.
  */
 final class Segments {
+
+    private static final int MAX_GROWN_BYTES = 1536 * 1024 * 1024;
 
     private final Disk disk;
 
@@ -118,11 +121,22 @@ final class Segments {
         DiskFile file = disk.open(Segment.name(first));
         try {
             file.truncate(0);
-        } catch (IOException e) {
+        } catch (Throwable e) {
             file.close();
             throw e;
         }
         add(new Segment(first, file, new SegmentIndex(first)), false);
+    }
+
+    /** As {@link #roll}. Without a free descriptor, the active segment grows instead, as long as positions in it fit an int. */
+    void rollOrGrow(int bytes) throws IOException {
+        try {
+            roll();
+        } catch (TooManyFilesException e) {
+            if (bytes > MAX_GROWN_BYTES - active().size()) {
+                throw e;
+            }
+        }
     }
 
     /** Starts the next segment, unless the active one is empty. */
@@ -177,11 +191,11 @@ final class Segments {
         }
     }
 
-    /** Writes the index file, which only saves time at the next start: if the disk is full, a later force writes it. */
+    /** Writes the index file, which only saves time at the next start: without space or a descriptor, a later force writes it. */
     void seal(Segment segment) throws IOException {
         try {
             disk.replace(Segment.indexName(segment.first()), segment.index().encode());
-        } catch (NoSpaceException e) {
+        } catch (NoSpaceException | TooManyFilesException e) {
             return;
         }
         unsealed.remove(segment.first());

@@ -1,6 +1,7 @@
 package io.replicatedlog.log.disk;
 
 import io.replicatedlog.log.NoSpaceException;
+import io.replicatedlog.log.TooManyFilesException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -20,7 +21,40 @@ import java.util.concurrent.Semaphore;
  */
 public final class SimulatedDisk implements Disk {
 
+    /** What a failing operation throws. */
+    public enum Thrown {
+        IO_EXCEPTION,
+        RUNTIME_EXCEPTION,
+        ERROR,
+        /** An error that cannot even be described, as if the classes for that had failed to load. */
+        ERROR_WITHOUT_MESSAGE;
+
+        private IOException of(String message) {
+            return switch (this) {
+                case IO_EXCEPTION -> new IOException(message);
+                case RUNTIME_EXCEPTION -> throw new IllegalStateException(message);
+                case ERROR -> throw new InternalError(message);
+                case ERROR_WITHOUT_MESSAGE ->
+                    throw new InternalError() {
+                        private static final long serialVersionUID = 1L;
+
+                        @Override
+                        public String getMessage() {
+                            throw new InternalError(message);
+                        }
+                    };
+            };
+        }
+    }
+
     private final long capacity;
+
+    private Thrown thrown = Thrown.IO_EXCEPTION;
+
+    /** The number of calls of any kind until a single one fails; negative for never. */
+    private long untilSingleFailure = -1;
+
+    private boolean lacksDescriptors;
 
     /** The files as processes see them. */
     private TreeMap<String, SimulatedFile> files = new TreeMap<>();
@@ -80,6 +114,28 @@ public final class SimulatedDisk implements Disk {
         nextWriteIsTorn = false;
         truncationsFail = false;
         opensFail = false;
+        lacksDescriptors = false;
+        untilSingleFailure = -1;
+    }
+
+    /** Chooses what all failures throw from now on. */
+    public synchronized void failWith(Thrown next) {
+        thrown = next;
+    }
+
+    /** Makes one call fail, after this many calls that read or modify. A force that fails drops the unwritten data. */
+    public synchronized void failOnceAfter(long calls) {
+        untilSingleFailure = calls;
+    }
+
+    /** Returns whether the failure of {@link #failOnceAfter} is still to come. */
+    public synchronized boolean isFailurePending() {
+        return untilSingleFailure >= 0;
+    }
+
+    /** Makes every call fail that would have to open a file. */
+    public synchronized void exhaustDescriptors() {
+        lacksDescriptors = true;
     }
 
     /** Makes every open fail from now on. */
@@ -187,8 +243,9 @@ public final class SimulatedDisk implements Disk {
 
     @Override
     public synchronized DiskFile open(String name) throws IOException {
+        takeDescriptor(name);
         if (opensFail) {
-            throw new IOException("the simulated disk opens no file");
+            throw thrown.of("the simulated disk opens no file");
         }
         if (!files.containsKey(name)) {
             change();
@@ -198,7 +255,8 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
-    public synchronized Optional<byte[]> read(String name) {
+    public synchronized Optional<byte[]> read(String name) throws IOException {
+        takeDescriptor(name);
         return Optional.ofNullable(files.get(name))
                 .map(content -> content.seen().clone());
     }
@@ -207,6 +265,7 @@ public final class SimulatedDisk implements Disk {
     public void replace(String name, byte[] content) throws IOException {
         passForce();
         synchronized (this) {
+            takeDescriptor(name);
             writtenBytes += content.length;
             change();
             failIfForcesFail();
@@ -286,16 +345,30 @@ public final class SimulatedDisk implements Disk {
         return names;
     }
 
+    private void takeDescriptor(String name) throws IOException {
+        if (lacksDescriptors) {
+            throw new TooManyFilesException(locate(name), null);
+        }
+        call();
+    }
+
+    private void call() throws IOException {
+        if (untilSingleFailure >= 0 && untilSingleFailure-- == 0) {
+            throw thrown.of("the simulated disk fails once");
+        }
+    }
+
     private void change() throws IOException {
+        call();
         if (untilFailure == 0) {
-            throw new IOException("the simulated disk fails");
+            throw thrown.of("the simulated disk fails");
         }
         untilFailure = Math.max(-1, untilFailure - 1);
     }
 
     private void failIfForcesFail() throws IOException {
         if (forcesFail) {
-            throw new IOException("the simulated disk fails to force");
+            throw thrown.of("the simulated disk fails to force");
         }
     }
 
@@ -309,15 +382,17 @@ public final class SimulatedDisk implements Disk {
         }
 
         @Override
-        public boolean isInPlace() {
+        public boolean isInPlace() throws IOException {
             synchronized (SimulatedDisk.this) {
+                call();
                 return files.get(name) == content;
             }
         }
 
         @Override
-        public long size() {
+        public long size() throws IOException {
             synchronized (SimulatedDisk.this) {
+                call();
                 return content.seen().length;
             }
         }
@@ -325,6 +400,7 @@ public final class SimulatedDisk implements Disk {
         @Override
         public void read(long position, ByteBuffer into) throws IOException {
             synchronized (SimulatedDisk.this) {
+                call();
                 if (position + into.remaining() > content.seen().length) {
                     throw new EOFException("the simulated file ends");
                 }
@@ -353,7 +429,7 @@ public final class SimulatedDisk implements Disk {
                 from.get(written, (int) position, from.remaining());
                 content.write(written, (int) position, end);
                 if (isTorn) {
-                    throw new IOException("the simulated disk fails in the middle of a write");
+                    throw thrown.of("the simulated disk fails in the middle of a write");
                 }
             }
         }
@@ -363,7 +439,7 @@ public final class SimulatedDisk implements Disk {
             synchronized (SimulatedDisk.this) {
                 change();
                 if (truncationsFail) {
-                    throw new IOException("the simulated disk fails to truncate");
+                    throw thrown.of("the simulated disk fails to truncate");
                 }
                 content.truncate((int) size);
             }
@@ -373,6 +449,9 @@ public final class SimulatedDisk implements Disk {
         public void force() throws IOException {
             passForce();
             synchronized (SimulatedDisk.this) {
+                if (untilSingleFailure == 0) {
+                    content.failForce();
+                }
                 change();
                 if (forcesFail) {
                     content.failForce();
