@@ -223,7 +223,15 @@ final class PreVote {
                 + (incomplete.isEmpty() ? "" : "; not counted, because they may lack entries: " + incomplete)
                 + describeOldCopies()
                 + (ids.isEmpty() && !hasPrimary && !isVetoed() ? ". A new log begins once every member runs" : "")
-                + (hasPrimary || ids.isEmpty() ? "" : voters.remedy(granted.size(), refusals.values()));
+                + (hasPrimary || ids.isEmpty() ? "" : remedy(incomplete.size() + (isComplete() ? 0 : 1)));
+    }
+
+    /** @param incomplete the number of members that are known to be incomplete, including this node */
+    private String remedy(int incomplete) {
+        if (answers < voters.others().size()) {
+            return voters.remedy(granted.size(), refusals.values());
+        }
+        return voters.hasMajorityWithout(incomplete) ? "" : voters.remedyForIncompleteMembers();
     }
 
     private boolean isVetoed() {

@@ -49,11 +49,28 @@ record Voters(
      * @param refusals the reasons of the members that have not voted
      */
     String remedy(int count, Collection<String> refusals) {
+        if (count == others().size()) {
+            return remedyForIncompleteMembers();
+        }
         return sufficient.isEmpty() && refusals.stream().noneMatch(ConnectionFault::showsRunningServer)
                 ? ". Start the missing members, or wait for them. Only if they are lost for good: replicatedlog.recovery-answers="
                         + count
                         + " lets this node become the primary without them; entries that only they hold are lost"
                 : "";
+    }
+
+    /** Returns whether the members without this many incomplete ones are still a majority. */
+    boolean hasMajorityWithout(int incomplete) {
+        return members.list().size() - incomplete >= majority();
+    }
+
+    /** Describes the remedy if all members respond, but too few are complete; empty if the operator has applied it. */
+    String remedyForIncompleteMembers() {
+        return sufficient.isPresent()
+                ? ""
+                : ". Waiting will not help: all members are running, but too many may have lost entries."
+                        + " Restart every member with replicatedlog.recovery-answers=" + others().size()
+                        + " to continue with the most up-to-date log among them; entries that none of them holds are lost";
     }
 
     /** The smallest number that is more than half of the members. */

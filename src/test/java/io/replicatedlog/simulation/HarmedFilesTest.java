@@ -95,10 +95,40 @@ class HarmedFilesTest {
             nodes.settle();
             nodes.awaitEqualLogs();
 
-            // An unforced write may have restored a shortened marker. The node then needs a refill.
-            nodes.nodes.forEach(Node::stopMachine);
-            assertWholeAfterStart(nodes);
+            if (harms.containsKey(Victim.DURABLE) && harms.get(Victim.DURABLE) != FileHarm.DELETED) {
+                // An unforced write may have restored a shortened marker. The node then needs a refill.
+                nodes.nodes.forEach(Node::stopMachine);
+                assertWholeAfterStart(nodes);
+            } else {
+                assertWholeAfterPowerCut(nodes);
+            }
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void shouldGiveARemedyThatWorksIfMostNodesHaveLostTheirMarker(int lag) {
+        for (int intact : List.of(0, 2)) {
+            forEachSeed(3, nodes -> {
+                nodes.nodes.get(2).kill();
+                nodes.append(lag);
+                nodes.nodes.forEach(Node::kill);
+                nodes.nodes.stream()
+                        .filter(node -> !node.equals(nodes.nodes.get(intact)))
+                        .forEach(node -> harm(node, Map.of(Victim.DURABLE, FileHarm.DELETED)));
+                nodes.startAll();
+                nodes.settle();
+
+                for (Node node : nodes.nodes) {
+                    assertThat(node.disk.readOnlyMode().reason().orElseThrow())
+                            .contains("Waiting will not help", "replicatedlog.recovery-answers=2")
+                            .doesNotContain("missing members");
+                    node.kill();
+                    node.configure("replicatedlog.recovery-answers", 2);
+                }
+                assertWholeAfterStart(nodes);
+            });
+        }
     }
 
     @ParameterizedTest

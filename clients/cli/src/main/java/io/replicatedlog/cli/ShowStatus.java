@@ -165,7 +165,7 @@ final class ShowStatus implements Callable<Integer> {
                             url,
                             url.equals(text(state, "primary")) ? "primary" : "-",
                             "-",
-                            "-",
+                            states.end(url).orElse("-"),
                             "-",
                             states.version(url).orElse("-"),
                             problem(states.silence(url), List.of(), states.missingGuards(url))));

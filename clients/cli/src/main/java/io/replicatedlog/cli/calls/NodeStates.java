@@ -87,6 +87,13 @@ public final class NodeStates {
         return Optional.ofNullable(states.get(url)).map(state -> state.body().getString("version", "<0.4.0"));
     }
 
+    /** The end offset of a node's log; empty if the node has not responded. */
+    public Optional<String> end(String url) {
+        return Optional.ofNullable(states.get(url))
+                .map(state -> state.body().get("end"))
+                .map(Object::toString);
+    }
+
     /** Empty text if the node has answered, or if its URL was not given: such a URL may be unreachable from here. */
     public String silence(String url) {
         return silences.getOrDefault(url, "");
