@@ -112,13 +112,14 @@ class ReplicaVoteTest extends ReplicaFixture {
         receive(batch(FIRST, 0, 0, "a"));
         hooks.beforeForce(() -> replica.vote(request(5, ONE)));
 
+        // A committed offset beyond this log takes effect only after the fsync.
         ReplicationRefusedException refused = catchThrowableOfType(
                 ReplicationRefusedException.class,
-                () -> receive(batch(FIRST, 1, 1, "b").committed(2)));
+                () -> receive(batch(FIRST, 1, 1, "b").end(3).committed(3)));
 
         assertThat(refused.reason()).isEqualTo(Reason.FENCED);
         assertThat(refused.epoch()).isEqualTo(5);
-        assertThat(identity.load().committed()).isZero();
+        assertThat(replica.status().committed()).isZero();
     }
 
     @Test

@@ -58,6 +58,45 @@ class FailOverTimeTest {
         });
     }
 
+    /** Each epoch has a newer list of members, which the winner reports before its first heartbeat has arrived. */
+    @Test
+    void shouldNotCompeteWithASuccessorThatReportsNewerMembers() {
+        forEachSeed(nodes -> {
+            Node first = nodes.restartWithManualFailover();
+            Node successor = nodes.cluster.nodes.get(1);
+            successor.process().leadership().startElection(Optional.empty());
+            long epoch = successor.identity().epoch();
+            for (int ms = 0; ms < ELECTION_MS && first.identity().epoch() < epoch; ms++) {
+                nodes.run.time.runFor(1);
+            }
+            nodes.cluster.nodes.forEach(
+                    node -> nodes.cluster.wire(successor, node).block(true));
+
+            nodes.run.time.runFor(TIMEOUT_MS - Wire.CALL_TIMEOUT_MS);
+
+            assertThat(first.identity().epoch()).isEqualTo(epoch);
+        });
+    }
+
+    @Test
+    void shouldRepeatAPreVoteAtOnceWithTheNewerMembersOfARejection() {
+        forEachSeed(nodes -> {
+            Node first = nodes.restartWithManualFailover();
+            Node successor = nodes.cluster.nodes.get(1);
+            first.kill();
+            successor.process().leadership().startElection(Optional.empty());
+            nodes.run.time.runFor(TIMEOUT_MS);
+            assertThat(successor.isPrimary()).isTrue();
+            successor.kill();
+            nodes.run.time.runFor(2 * TIMEOUT_MS);
+
+            first.startIfDown();
+            nodes.run.time.runFor(2 * ELECTION_MS);
+
+            assertThat(first.isPrimary()).isTrue();
+        });
+    }
+
     /** Under the load of the simulation, a deposed primary nearly always has an uncommitted entry, which hides this case. */
     @Test
     void shouldConfirmNoRefusalOfADeposedPrimaryWhoseEntriesAreAllCommitted() {
@@ -207,6 +246,17 @@ class FailOverTimeTest {
                 run.time.runFor(25);
                 cluster.wire(primary, others.get(0)).block(false);
             }
+        }
+
+        /** Returns the first node, which is then the primary, and the only one that starts elections by itself. */
+        Node restartWithManualFailover() {
+            for (Node node : cluster.nodes) {
+                node.kill();
+                node.configure("replicatedlog.failover", "manual");
+            }
+            cluster.nodes.forEach(Node::startIfDown);
+            run.time.runFor(5 * TIMEOUT_MS + run.random.nextInt(TIMEOUT_MS));
+            return cluster.primary().orElseThrow();
         }
 
         void assertSuccessorWithin(long limitMs) {
