@@ -346,6 +346,12 @@ public final class ReplicatedLogNode {
                     }
 
                     @Override
+                    public boolean lacksPrimary() {
+                        return leadership().role() != Leadership.Role.PRIMARY
+                                && !leadership().hasPrimary();
+                    }
+
+                    @Override
                     public void agrees() {
                         storage.divergence().ended();
                     }

@@ -29,8 +29,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.security.SecureRandom;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -110,7 +110,7 @@ public class ReplicationBean {
                         new ReplicatedLogNode.Threads(replicators, threads, threads, threads.answers()),
                         threads,
                         Clock.SYSTEM,
-                        new Random(), // thread-safe, unlike the default generator
+                        new SecureRandom(), // thread-safe, and not seeded from a clock: epochs must not repeat
                         UUID::randomUUID,
                         MAX_GATHER_NS,
                         KEYS_MS,

@@ -41,9 +41,6 @@ import java.util.random.RandomGenerator;
  */
 final class ElectionRules {
 
-    /** Up to this many members choose different epochs at the same time. */
-    private static final int DISTINCT_EPOCHS = 16;
-
     private static final int TICKS_PER_TIMEOUT = 8;
 
     /** The turns of the candidates in one election time-out. A turn is long enough for a pre-vote and a vote. */
@@ -586,23 +583,14 @@ final class ElectionRules {
     // --- 5. The node becomes a candidate in a new epoch
 
     /**
-     * Chooses an epoch that no other node is known to have used.
-     *
-     * <p>Unlike Raft's term, the epoch is not below the wall clock. If an operator allows too few votes, no voter may
-     * know the highest epoch; the wall clock is above that epoch.
-     *
-     * <p>The clock is rounded up to a number that belongs to this member. Two candidates of one millisecond would otherwise
-     * choose the same epoch, and the loser would fence the winner.
+     * Chooses an epoch that no other node is known to have used; see {@link EpochNumbers}.
      *
      * @param storedEpoch the highest that this node has voted in or followed
      * @param lastEntryEpoch of the last entry of this node's log
      */
     synchronized long nextEpoch(long storedEpoch, long lastEntryEpoch) {
         long known = Math.max(highestEpoch, Math.max(storedEpoch, lastEntryEpoch));
-        int place =
-                members.get().map(all -> all.list().indexOf(settings.self())).orElse(0);
-        long nowMs = clock.wallClockMs();
-        return Math.max(known + 1, nowMs + Math.floorMod(place - nowMs, DISTINCT_EPOCHS));
+        return EpochNumbers.after(known, clock.wallClockMs(), random);
     }
 
     /** This node has voted for itself, and is a candidate from now on. */

@@ -126,6 +126,19 @@ final class LogComparison {
     }
 
     /**
+     * Rejects a primary that has committed another entry than this node at the same offset. Its entries are of its own
+     * epoch from the start of that epoch on, and none is of a higher one.
+     */
+    void requireSameCommitted(Batch batch) {
+        long offset = Math.min(committed.get(), batch.committed()) - 1;
+        long epoch = batch.currentEpoch().number();
+        long held = log.epochAt(offset).orElse(epoch);
+        if (held > epoch || held < epoch && offset >= batch.start()) {
+            throw epochGuard.diverged(offset, log.end());
+        }
+    }
+
+    /**
      * Refuses to truncate an entry that may be committed. Entries never change, so a different one must be of an
      * earlier epoch and missing in the present primary's log. No client can have received an acknowledgement by a
      * majority for it.

@@ -120,6 +120,11 @@ public final class Replica {
         /** The primary has all committed entries of this node. Called without the monitor. */
         default void agrees() {}
 
+        /** Returns whether this node neither is a primary nor receives heartbeats. Called with the monitor. */
+        default boolean lacksPrimary() {
+            return false;
+        }
+
         /** Committed entries are trimmed next: this is the last moment to read them. */
         default void trims() {}
 
@@ -242,6 +247,7 @@ public final class Replica {
             matchedLog.requireReadable();
             incarnation = matchedLog.noticeReopening();
 
+            detectLostEpoch(batch);
             // Refuse a batch of an earlier epoch, of another log, or of a node that is not the primary of its epoch.
             epochGuard.check(caller, log.end());
             if (refill.detectLoss(batch)) {
@@ -337,6 +343,18 @@ public final class Replica {
         listener.follows(batch);
         if (isNew) {
             startOver();
+        }
+    }
+
+    /**
+     * After a snapshot rollback with wrong clocks, the other nodes may continue below an epoch that only this node
+     * remembers. It must report that it has diverged: by fencing their primary, it would stop the whole cluster.
+     */
+    private void detectLostEpoch(Batch batch) {
+        Identity own = store.load();
+        Epoch sent = batch.currentEpoch();
+        if (sent.number() < own.epoch() && own.isOf(sent.logId()) && listener.lacksPrimary()) {
+            comparison.requireSameCommitted(batch);
         }
     }
 

@@ -391,7 +391,7 @@ class ElectionRulesTest {
         node.second.grantsPreVote(node.position());
         node.passes(0);
 
-        assertThat(node.electionEpochs()).containsExactly(70_000L);
+        assertThat(node.electionEpochs()).containsExactly(70_000_000L);
     }
 
     @Test

@@ -179,7 +179,7 @@ final class SampleNode {
                 readOnlyMode,
                 others::get,
                 listenerOfLeadership());
-        environment = new Leadership.Environment(this::execute, time, time, new Random(1), () -> NEW_LOG);
+        environment = new Leadership.Environment(this::execute, time, time, withConsecutiveEpochs(), () -> NEW_LOG);
         leadership = new Leadership(
                 new Leadership.Settings(
                         self,
@@ -393,6 +393,15 @@ final class SampleNode {
     /** The number of pre-votes that the second member was asked for. */
     int preVotes() {
         return second.preVoteRequests().size();
+    }
+
+    private static Random withConsecutiveEpochs() {
+        return new Random(1) {
+            @Override
+            public long nextLong(long bound) {
+                return bound == EpochNumbers.STEPS ? 0 : super.nextLong(bound);
+            }
+        };
     }
 
     /** The epochs in which the node requested the second member's vote. */

@@ -85,6 +85,15 @@ final class DirectedCluster {
                 .findFirst();
     }
 
+    /** Restarts the primary once another node has replaced it. */
+    void changePrimary() {
+        awaitPrimary().kill();
+        awaitPrimary();
+        startAll();
+        settle();
+        awaitEqualLogs();
+    }
+
     /** Appends one entry after the other, and returns at the acknowledgement of the last one. */
     void append(int count) {
         for (int entry = 0; entry < count; entry++) {

@@ -86,7 +86,7 @@ final class FaultSchedule {
             case 2 -> processes.pause(cluster.primary().orElse(cluster.randomNode()));
             case 3 -> network.isolateOne();
             case 4 -> changePartitions();
-            case 5 -> jumpClock(); // epochs follow the clock: after a jump, two candidates may choose the same epoch
+            case 5 -> jumpClock(); // epochs follow the clock
             case 6 -> operator.transferLeadership();
             case 7, 8 -> operator.startElection(cluster.randomNode());
             default -> restartBeforeElection();

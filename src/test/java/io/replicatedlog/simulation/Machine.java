@@ -4,6 +4,7 @@ import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 
 /** The machine of one node: runs the threads of its process in virtual time, and has a disk and a clock. */
@@ -16,6 +17,7 @@ final class Machine implements Clock, Scheduler, Executor {
     final NodeDisk disk;
     private final Run run;
     private long clockErrorMs;
+    private OptionalLong frozenClockMs = OptionalLong.empty();
     private boolean isUp;
     private boolean isPaused;
 
@@ -127,6 +129,11 @@ final class Machine implements Clock, Scheduler, Executor {
         clockErrorMs += byMs;
     }
 
+    /** Stops the wall clock at this time. */
+    void freezeClock(long atMs) {
+        frozenClockMs = OptionalLong.of(atMs);
+    }
+
     @Override
     public long nanoTime() {
         return run.time.nowMs() * 1_000_000;
@@ -134,7 +141,7 @@ final class Machine implements Clock, Scheduler, Executor {
 
     @Override
     public long wallClockMs() {
-        return START_MS + run.time.nowMs() + clockErrorMs;
+        return frozenClockMs.orElse(START_MS + run.time.nowMs() + clockErrorMs);
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.replicatedlog.protocol.NotConfirmedException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +23,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Disks go back to a snapshot. The nodes prevent each loss that a witness knows of in time, and report the others. */
 class RevertedDisksTest {
@@ -143,6 +147,62 @@ class RevertedDisksTest {
         });
     }
 
+    /** The lost epoch may be above or below the new one. */
+    @ParameterizedTest
+    @EnumSource
+    void shouldDetectARollbackWhateverTheClocksSay(WrongClock clock) {
+        forEachSeed(three -> {
+            clock.beforeSnapshot(three.nodes);
+            long lostEpoch = three.loseAnEpoch(clock::atRollback);
+            Node primary = three.nodes.awaitPrimary();
+            assertThat(primary.identity().epoch()).isNotEqualTo(lostEpoch).isLessThan(1L << 53);
+
+            three.b.startIfDown();
+            three.nodes.settle();
+
+            three.assertBDiverged();
+            assertThat(verdict(three.nodes, primary, three.entriesOfB)).contains(false);
+        });
+    }
+
+    @Test
+    void shouldContinueAboveTheLostEpochIfTheClocksAreRight() {
+        forEachSeed(three -> {
+            long lostEpoch = three.loseAnEpoch((node, ageMs) -> {});
+
+            assertThat(three.nodes.awaitPrimary().identity().epoch()).isGreaterThan(lostEpoch);
+        });
+    }
+
+    @Test
+    void shouldFenceAPausedPrimaryOfTheLostHistory() {
+        forEachSeed(three -> {
+            Map<Node, SimulatedDisk> snapshots = snapshots(three.b, three.c);
+            three.nodes.append(10);
+            three.a.machine.pause();
+            snapshots.forEach((node, snapshot) -> {
+                three.nodes.cluster.wire(node, three.a).block(true); // no vote request tells A of the new epoch
+                node.kill();
+                node.disk.revertTo(snapshot);
+            });
+            three.nodes.startAll();
+            three.nodes.append(15);
+
+            three.a.machine.resume();
+            three.nodes.settle();
+
+            assertThat(three.a.isPrimary()).isFalse();
+            assertThat(snapshots.keySet())
+                    .allMatch(node -> node.disk.storage().divergence().cause().isEmpty());
+        });
+    }
+
+    private static Map<Node, SimulatedDisk> snapshots(Node... nodes) {
+        Map<Node, SimulatedDisk> snapshots = new LinkedHashMap<>();
+        List.of(nodes).forEach(node -> snapshots.put(node, node.disk.files().copy()));
+        return snapshots;
+    }
+
     /** Any nodes go back to any earlier moment, also all of them, and with several histories one after the other. */
     @Test
     void shouldNeitherCutACommittedEntryNorContinueAReaderInAnotherHistory() {
@@ -154,6 +214,9 @@ class RevertedDisksTest {
                     Map<Node, SimulatedDisk> snapshots = new HashMap<>();
                     Map<Node, List<Entry>> committed = new HashMap<>();
                     List<List<Entry>> readers = new ArrayList<>();
+                    if (random.nextBoolean()) {
+                        WrongClock.values()[random.nextInt(WrongClock.values().length)].beforeSnapshot(nodes);
+                    }
                     for (int round = 0; round < 12; round++) {
                         for (Node node : nodes.nodes) {
                             if (!snapshots.containsKey(node) || random.nextInt(3) == 0) {
@@ -253,6 +316,29 @@ class RevertedDisksTest {
             a.startIfDown();
             c.startIfDown();
             nodes.append(1 + nodes.run.random.nextInt(15));
+        }
+
+        /**
+         * Lets A and C continue without an epoch that only the stopped B remembers, and returns that epoch.
+         *
+         * @param atRollback receives each of the two nodes, and the age of its snapshot in milliseconds
+         */
+        long loseAnEpoch(ObjLongConsumer<Node> atRollback) {
+            Map<Node, SimulatedDisk> snapshots = snapshots(a, c);
+            long snapshotMs = nodes.run.time.nowMs();
+            nodes.changePrimary();
+            nodes.append(10);
+            nodes.settle();
+            entriesOfB = SampleRecords.list(b.log());
+            long lostEpoch = b.identity().epoch();
+            nodes.nodes.forEach(Node::kill);
+            snapshots.forEach((node, snapshot) -> {
+                node.disk.revertTo(snapshot);
+                atRollback.accept(node, nodes.run.time.nowMs() - snapshotMs);
+                node.startIfDown();
+            });
+            nodes.append(1 + nodes.run.random.nextInt(15));
+            return lostEpoch;
         }
 
         void assertBDiverged() {
