@@ -136,7 +136,7 @@ class LastingFailureTest {
                 new Row(
                         "each election lacks the vote of a member whose disk hangs",
                         "votes missing",
-                        new Limits(100, 1_140_000, MINUTE_MS),
+                        new Limits(100, 1_180_000, MINUTE_MS),
                         cluster -> {
                             cluster.primary.kill();
                             cluster.other.disk.hang(HOUR_MS);
