@@ -46,6 +46,8 @@ if [ -n "${TLS_CERTIFICATE_FILE-}" ]; then
   mkdir -p "$CONVERTED_STORES" && chmod 700 "$CONVERTED_STORES"
   # The server opens its port only if the stores exist before the application starts. These bytes are an empty PKCS12 file.
   for converted in "$TLS_KEY_STORE" "$TLS_TRUST_STORE"; do
+    # A store from the last run may be damaged. Other actions, such as "status", leave a running server's stores alone.
+    case ${ACTION-} in run | start | debug) rm -rf "$converted" "$converted.new" ;; esac
     [ -s "$converted" ] ||
       printf '\060\026\002\001\003\060\021\006\011\052\206\110\206\367\015\001\007\001\240\004\004\002\060\000' >"$converted"
   done

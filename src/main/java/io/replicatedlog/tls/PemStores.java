@@ -168,8 +168,8 @@ final class PemStores {
         try {
             String alias = HexFormat.of()
                     .formatHex(MessageDigest.getInstance("SHA-256").digest(source.getBytes(ISO_8859_1)));
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            if (!has(store, file, alias)) {
+            if (!has(file, alias)) {
+                KeyStore store = KeyStore.getInstance("PKCS12");
                 store.load(null, null);
                 filling.fill(store, alias);
                 Path draft = directory.resolve(name + ".new");
@@ -186,14 +186,17 @@ final class PemStores {
         }
     }
 
-    private boolean has(KeyStore store, Path file, String alias) throws IOException, GeneralSecurityException {
+    private boolean has(Path file, String alias) {
         try (InputStream in = Files.newInputStream(file)) {
+            KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(in, password);
             return store.containsAlias(alias);
+        } catch (IOException | GeneralSecurityException | RuntimeException missingOrDamaged) {
+            return false;
         }
     }
 
-    /** With a store that a crash has cut off, the server would not open its port. */
+    /** Reports a failed write before the draft replaces a working store. */
     private static void force(Path file) throws IOException {
         try (FileChannel channel = FileChannel.open(file)) {
             channel.force(true);

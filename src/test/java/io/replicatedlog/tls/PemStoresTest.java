@@ -166,6 +166,23 @@ class PemStoresTest {
         assertThat(folder.resolve("node.p12")).hasBinaryContent(first);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shred -n 0 -zx $f",
+                "truncate -s 0 $f",
+                "truncate -s -20 $f",
+                "printf damage | dd of=$f bs=1 seek=300 conv=notrunc",
+                "rm $f"
+            })
+    void shouldRegenerateDamagedStores(String damage) throws Exception {
+        stores.update();
+        sh("for f in *.p12; do " + damage + "; done");
+
+        assertThat(served()).containsExactly("CN=node");
+        assertThat(store("trust.p12").size()).isOne();
+    }
+
     private List<String> served() throws Exception {
         stores.update();
         return stored();
