@@ -88,6 +88,39 @@ class DatabaseLoginIT extends BesideDatabase {
         }
     }
 
+    @Test
+    void shouldVerifyTheHostNameWithTheSystemCas() {
+        Path trusted = home.resolve("system.p12");
+        String keytool =
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
+        String certificate = postgres.enableTls().toString();
+        new Program(
+                        keytool,
+                        "-importcert",
+                        "-noprompt",
+                        "-file",
+                        certificate,
+                        "-keystore",
+                        trusted.toString(),
+                        "-storepass",
+                        "unused")
+                .output();
+        String trust = "-Djavax.net.ssl.trustStorePassword=unused -Djavax.net.ssl.trustStore=" + trusted;
+        String wrongName = db.url().replace("127.0.0.1", "localhost");
+
+        for (String mode : List.of("require", "verify-ca")) {
+            String query = "?sslrootcert=system&sslmode=" + mode;
+            relay(db.url() + query, "--once").with("JAVA_TOOL_OPTIONS", trust).output();
+            for (Program rejected : List.of(
+                    relay(wrongName + query, "--once"),
+                    relay(wrongName, "--once").with("PGSSLROOTCERT", "system").with("PGSSLMODE", mode))) {
+                assertThat(rejected.with("JAVA_TOOL_OPTIONS", trust).output(1))
+                        .as(mode)
+                        .contains("hostname localhost", "Check sslmode");
+            }
+        }
+    }
+
     private void openssl(String arguments) {
         new Program(("openssl " + arguments).split(" ")).in(home).output();
     }

@@ -38,12 +38,13 @@ final class TlsSettings {
                     "sslmode=" + mode + " allows a connection without TLS; with sslrootcert=system, use verify-full");
         }
 
-        boolean hasAuthorities =
-                trustsSystem || settings.containsKey(AUTHORITIES) || Files.exists(defaults.resolve("root.crt"));
-        settings.put(MODE, hasAuthorities && REQUIRE.equals(mode) ? "verify-ca" : mode);
         if (trustsSystem) {
+            // Anyone can get a certificate from a public CA, so only the host name identifies the server.
+            settings.put(MODE, FULL);
             settings.put(FACTORY, DefaultJavaSSLFactory.class.getName());
         } else {
+            boolean hasAuthorities = settings.containsKey(AUTHORITIES) || Files.exists(defaults.resolve("root.crt"));
+            settings.put(MODE, hasAuthorities && REQUIRE.equals(mode) ? "verify-ca" : mode);
             settings.putIfAbsent(AUTHORITIES, defaults.resolve("root.crt").toString());
         }
         if (!hasOwnFactory) {

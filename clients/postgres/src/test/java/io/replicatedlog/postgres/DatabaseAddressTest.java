@@ -36,6 +36,14 @@ class DatabaseAddressTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"disable", "allow", "prefer"})
+    void shouldRejectOptionalTlsWithTheSystemCas(String mode) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new DatabaseAddress("", Map.of("PGSSLROOTCERT", "system", "PGSSLMODE", mode)))
+                .withMessageContaining("use verify-full");
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {
                 "postgresql://me:a@secret@db/shop",
