@@ -25,6 +25,6 @@ configMapGenerator:
       - LOG_FORMAT=JSON
       - REQUEST_TIMEOUT_MILLISECONDS=2000
       - HEALTHCHECK_PERIOD_MILLISECOND=500
-  - name: replicated-log-client # for components/outbox and components/mirror
+  - name: replicated-log-client # for the components backup, outbox and mirror
     literals:
       - REPLICATEDLOG_URL=http://replicated-log:8080

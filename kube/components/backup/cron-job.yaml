@@ -45,17 +45,22 @@ spec:
                   sync .
                   printf '%s\n' log-*.backup | head -n "-$KEEP" | xargs -r rm
                   ls -l ./*.backup
+              envFrom:
+                - configMapRef:
+                    name: replicated-log-client
               env:
                 - name: KEEP # the number of files, at least 1
                   value: "3"
-                - name: REPLICATEDLOG_URL
-                  value: http://replicated-log:8080
+                - name: REPLICATEDLOG_URL # from the ConfigMap, unless an overlay patches this value
+                  value: $(REPLICATEDLOG_URL)
                 - name: REPLICATEDLOG_TOKEN # of a log-admin, if the nodes require tokens
                   valueFrom:
                     secretKeyRef:
                       name: replicated-log-backup
                       key: token
                       optional: true
+                - name: REPLICATEDLOG_TOKEN_FILE # the ConfigMap's value would override the token above
+                  value: ""
               resources:
                 requests:
                   cpu: 100m
@@ -70,7 +75,17 @@ spec:
               volumeMounts:
                 - name: backups
                   mountPath: /backups
+                - name: nodes-ca
+                  mountPath: /run/secrets/client
+                  readOnly: true
           volumes:
             - name: backups
               persistentVolumeClaim:
                 claimName: replicated-log-backups
+            - name: nodes-ca
+              secret:
+                secretName: replicated-log-0
+                optional: true # only overlays/secure has it
+                items: # never the node's keys
+                  - key: ca.pem
+                    path: ca.pem
