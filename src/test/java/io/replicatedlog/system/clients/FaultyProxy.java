@@ -19,7 +19,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Passes requests on to a node, with the faults of {@code clients/scenarios.txt}. Thread-safe. */
@@ -35,7 +34,7 @@ final class FaultyProxy implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private final String node;
     private final Runnable overtake;
-    private final AtomicLong pausedNanos = new AtomicLong();
+    private final ConflictPauses pauses = new ConflictPauses();
 
     /** The time of the answer to an overtaken append, until the next request; otherwise 0. */
     private final AtomicLong overtakenNanos = new AtomicLong();
@@ -52,8 +51,8 @@ final class FaultyProxy implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort();
     }
 
-    long pausedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(pausedNanos.get());
+    ConflictPauses pauses() {
+        return pauses;
     }
 
     void plan(String fault, String kind, int times) {
@@ -65,6 +64,7 @@ final class FaultyProxy implements AutoCloseable {
         for (HttpRequest request = late.poll(); request != null; request = late.poll()) {
             send(request).body().close();
         }
+        pauses.finishCall();
         int left = faults.values().stream().mapToInt(Queue::size).sum();
         faults.values().forEach(Queue::clear);
         return left;
@@ -73,7 +73,9 @@ final class FaultyProxy implements AutoCloseable {
     /** An exception closes the connection. */
     private void handle(HttpExchange exchange) throws IOException {
         long since = overtakenNanos.getAndSet(0);
-        pausedNanos.addAndGet(since == 0 ? 0 : System.nanoTime() - since);
+        if (since != 0) {
+pauses.add(System.nanoTime() - since);
+}
         HttpRequest request = copy(exchange);
         String fault = request.uri().getPath().contains("/cluster")
                 ? null

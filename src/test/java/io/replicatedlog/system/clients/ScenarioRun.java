@@ -85,7 +85,9 @@ final class ScenarioRun {
                         .isEqualTo(rest);
             case "proxy" ->
                 proxy.plan(words.get(1), words.get(2), words.size() > 3 ? Integer.parseInt(words.get(3)) : 1);
-            case "paused" -> assertThat(proxy.pausedMs()).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));
+            case "paused" -> assertThat(proxy.pauses().totalMs()).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));
+            case "pauses-grew" ->
+                assertThat(proxy.pauses().growthMs()).as(step).isGreaterThanOrEqualTo(Long.parseLong(words.get(1)));
             case "admin" -> administer(log, words);
             case "log" ->
                 assertThat(join(log.stream(words.get(1)).readAll()).entries())
