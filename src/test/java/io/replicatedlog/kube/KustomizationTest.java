@@ -140,12 +140,20 @@ class KustomizationTest {
         List<HasMetadata> objects = render(MONITORED.resolveSibling("secured"));
         String manual = Files.readString(Path.of("kube", "README.md"));
 
-        assertThat(objects).allSatisfy(object -> assertThat(unknownFields(object)).isEmpty());
-        assertThat(named(objects, ServiceMonitor.class, "replicated-log").getSpec().getEndpoints()).singleElement().satisfies(endpoint -> {
-            assertThat(endpoint.getScheme()).isEqualTo("https");
-            assertThat(manual).contains("--also " + endpoint.getTlsConfig().getServerName() + ",");
-            assertThat(endpoint.getTlsConfig().getCa().getSecret()).extracting("name", "key").containsExactly("replicated-log-0", "ca.pem");
-        });
+        assertThat(objects)
+                .allSatisfy(object -> assertThat(unknownFields(object)).isEmpty());
+        assertThat(named(objects, ServiceMonitor.class, "replicated-log")
+                        .getSpec()
+                        .getEndpoints())
+                .singleElement()
+                .satisfies(endpoint -> {
+                    assertThat(endpoint.getScheme()).isEqualTo("https");
+                    assertThat(manual)
+                            .contains("--also " + endpoint.getTlsConfig().getServerName() + ",");
+                    assertThat(endpoint.getTlsConfig().getCa().getSecret())
+                            .extracting("name", "key")
+                            .containsExactly("replicated-log-0", "ca.pem");
+                });
     }
 
     @Test
@@ -153,8 +161,11 @@ class KustomizationTest {
         List<HasMetadata> objects = render(COMPLETE);
         PodSpec job = backupJob(objects).getSpec();
 
-        assertThat(clientSettings(objects, job)).isEqualTo(Map.of("REPLICATEDLOG_URL", "http://replicated-log:" + PORT));
-        assertThat(job.getVolumes()).allMatch(volume -> volume.getSecret() == null || volume.getSecret().getOptional());
+        assertThat(clientSettings(objects, job))
+                .isEqualTo(Map.of("REPLICATEDLOG_URL", "http://replicated-log:" + PORT));
+        assertThat(job.getVolumes())
+                .allMatch(volume ->
+                        volume.getSecret() == null || volume.getSecret().getOptional());
     }
 
     @Test

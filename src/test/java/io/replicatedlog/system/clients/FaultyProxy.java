@@ -74,8 +74,8 @@ final class FaultyProxy implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         long since = overtakenNanos.getAndSet(0);
         if (since != 0) {
-pauses.add(System.nanoTime() - since);
-}
+            pauses.add(System.nanoTime() - since);
+        }
         HttpRequest request = copy(exchange);
         String fault = request.uri().getPath().contains("/cluster")
                 ? null

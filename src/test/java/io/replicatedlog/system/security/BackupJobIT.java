@@ -42,9 +42,17 @@ class BackupJobIT {
     void shouldBackUpUnderTheSecureOverlay(SecuredCluster cluster) throws IOException {
         assumeTrue(Command.succeeds("kubectl", "kustomize", "--help"), "needs kubectl");
         KubernetesSerialization yaml = new KubernetesSerialization();
-        objects = Stream.of(new Program("kubectl", "kustomize", "src/test/kube/secured").output().split("(?m)^---$"))
-                .map(document -> yaml.<HasMetadata>unmarshal(document)).toList();
-        PodSpec pod = named(CronJob.class, "replicated-log-backup").getSpec().getJobTemplate().getSpec().getTemplate().getSpec();
+        objects = Stream.of(new Program("kubectl", "kustomize", "src/test/kube/secured")
+                        .output()
+                        .split("(?m)^---$"))
+                .map(document -> yaml.<HasMetadata>unmarshal(document))
+                .toList();
+        PodSpec pod = named(CronJob.class, "replicated-log-backup")
+                .getSpec()
+                .getJobTemplate()
+                .getSpec()
+                .getTemplate()
+                .getSpec();
         Container container = pod.getContainers().get(0);
         SecuredCluster.Member node = cluster.awaitPrimary();
         assertThat(node.admin().append("saved-over-tls", 3, 10_000).status()).isEqualTo(200);
@@ -55,17 +63,25 @@ class BackupJobIT {
         Path backups = Path.of(root + container.getWorkingDir());
         Program job = new Program(container.getCommand().toArray(String[]::new)).in(backups);
         variables.forEach((name, value) -> job.with(name, value.startsWith("/") ? root + value : value));
-        job.with("REPLICATEDLOG_URL", node.url()).with("PATH", Program.installJar(root) + ":" + System.getenv("PATH")).output();
+        job.with("REPLICATEDLOG_URL", node.url())
+                .with("PATH", Program.installJar(root) + ":" + System.getenv("PATH"))
+                .output();
 
-        assertThat(Program.jar("read", "--backup", "newest.backup").in(backups).output()).contains("saved-over-tls");
+        assertThat(Program.jar("read", "--backup", "newest.backup").in(backups).output())
+                .contains("saved-over-tls");
     }
 
     private Map<String, String> variables(Container container, String token) {
         Map<String, String> variables = new HashMap<>();
-        container.getEnvFrom().forEach(from -> variables.putAll(named(ConfigMap.class, from.getConfigMapRef().getName()).getData()));
+        container
+                .getEnvFrom()
+                .forEach(from -> variables.putAll(
+                        named(ConfigMap.class, from.getConfigMapRef().getName()).getData()));
         for (EnvVar variable : container.getEnv()) {
             String value = variable.getValueFrom() == null ? variable.getValue() : token;
-            variables.put(variable.getName(), value.startsWith("$(") ? variables.get(value.substring(2, value.length() - 1)) : value);
+            variables.put(
+                    variable.getName(),
+                    value.startsWith("$(") ? variables.get(value.substring(2, value.length() - 1)) : value);
         }
         return variables;
     }
@@ -73,16 +89,29 @@ class BackupJobIT {
     private void mountVolumes(PodSpec pod, Map<String, Path> secrets) throws IOException {
         for (VolumeMount mount : pod.getContainers().get(0).getVolumeMounts()) {
             Path directory = Files.createDirectories(Path.of(root + mount.getMountPath()));
-            SecretVolumeSource secret = pod.getVolumes().stream().filter(volume -> volume.getName().equals(mount.getName())).findFirst().orElseThrow().getSecret();
+            SecretVolumeSource secret = pod.getVolumes().stream()
+                    .filter(volume -> volume.getName().equals(mount.getName()))
+                    .findFirst()
+                    .orElseThrow()
+                    .getSecret();
             if (secret != null) {
-                assertThat(secret.getItems()).as("no key of the node").map(KeyToPath::getKey).containsExactly("ca.pem");
+                assertThat(secret.getItems())
+                        .as("no key of the node")
+                        .map(KeyToPath::getKey)
+                        .containsExactly("ca.pem");
                 KeyToPath item = secret.getItems().get(0);
-                Files.copy(secrets.get(secret.getSecretName()).resolve(item.getKey()), directory.resolve(item.getPath()));
+                Files.copy(
+                        secrets.get(secret.getSecretName()).resolve(item.getKey()), directory.resolve(item.getPath()));
             }
         }
     }
 
     private <T extends HasMetadata> T named(Class<T> kind, String name) {
-        return objects.stream().filter(object -> kind.isInstance(object) && name.equals(object.getMetadata().getName())).map(kind::cast).findFirst().orElseThrow();
+        return objects.stream()
+                .filter(object -> kind.isInstance(object)
+                        && name.equals(object.getMetadata().getName()))
+                .map(kind::cast)
+                .findFirst()
+                .orElseThrow();
     }
 }

@@ -25,7 +25,8 @@ class GeneratedKeysIT {
         LibertyNode node = member.node();
         node.kill();
         try (Stream<Path> files = Files.walk(node.data().getParent())) {
-            List<Path> generated = files.filter(file -> file.toString().matches(".*[.](p12|keys)")).toList();
+            List<Path> generated = files.filter(file -> file.toString().matches(".*[.](p12|keys)"))
+                    .toList();
             assertThat(generated).map(file -> file.getFileName().toString()).contains("node.p12", "trust.p12");
             for (Path file : generated) {
                 Files.write(file, new byte[(int) Files.size(file)]);
