@@ -1,5 +1,7 @@
 package io.replicatedlog.access;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
+
 import io.replicatedlog.time.Clock;
 import io.replicatedlog.time.Scheduler;
 import java.io.IOException;
@@ -134,8 +136,8 @@ final class IssuerKeys {
             CompletableFuture.completedFuture(null)
                     .thenCompose(now -> source.get())
                     .thenApply(IssuerKeys::parse)
-                    .whenComplete(this::end)
-                    .whenComplete((keys, failure) -> firstFetch.complete(null));
+                    .whenComplete(checked(this::end))
+                    .whenComplete(checked((keys, failure) -> firstFetch.complete(null)));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.identity.Epoch;
@@ -144,7 +145,7 @@ final class Election {
                 isOfALog ? own.currentEpoch().map(Epoch::logId) : Optional.empty(),
                 Optional.of(voters.members()));
         Failure.staged(() -> peers.apply(member).requestVote(request))
-                .whenComplete((position, failure) -> answered(member, position, failure));
+                .whenComplete(checked((position, failure) -> answered(member, position, failure)));
     }
 
     private void answered(Member member, LogPosition position, Throwable failure) {
@@ -234,7 +235,8 @@ final class Election {
                             }
                         })
                 .run()
-                .whenComplete((isWhole, failure) -> loseOnFailure(() -> tookOver(decision, source, isWhole, failure)));
+                .whenComplete(checked(
+                        (isWhole, failure) -> loseOnFailure(() -> tookOver(decision, source, isWhole, failure))));
     }
 
     private void tookOver(VoteTally.Win decision, Member source, Boolean isWhole, Throwable failure) {

@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.election.ElectionRules.ContinueElection;
@@ -319,13 +320,13 @@ public final class Leadership implements Replica.Listener {
                 .executor()
                 .execute(() -> Failure.staged(
                                 () -> parts.peers().apply(primary).requestPreVote(membership.introduction()))
-                        .whenComplete((position, failure) -> {
+                        .whenComplete(checked((position, failure) -> {
                             if (failure != null && calls > 1 && Failure.isClosedConnection(failure)) {
                                 sendProbe(primary, calls - 1, ended);
                             } else {
                                 ended.accept(failure != null && Failure.isRefusedConnection(failure));
                             }
-                        }));
+                        })));
     }
 
     private void noticeLostPrimary() {

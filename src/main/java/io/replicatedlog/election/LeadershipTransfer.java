@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.identity.Epoch;
@@ -143,16 +144,20 @@ final class LeadershipTransfer {
         }
 
         private void tell(Epoch over) {
-            Failure.staged(() -> parts.peers().apply(to).startElection(over)).whenComplete((nothing, failure) -> {
-                if (failure == null) {
-                    electionStarted.run();
-                } else {
-                    LOG.log(FINE, Failure.unwrap(failure), () -> to + " has not started an election; trying again");
-                    synchronized (this) {
-                        isTold = false;
-                    }
-                }
-            });
+            Failure.staged(() -> parts.peers().apply(to).startElection(over))
+                    .whenComplete(checked((nothing, failure) -> {
+                        if (failure == null) {
+                            electionStarted.run();
+                        } else {
+                            LOG.log(
+                                    FINE,
+                                    Failure.unwrap(failure),
+                                    () -> to + " has not started an election; trying again");
+                            synchronized (this) {
+                                isTold = false;
+                            }
+                        }
+                    }));
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
+
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -87,19 +89,19 @@ public final class LinearizableReads {
         Runnable deadline = scheduler.after(
                 2 * timeoutMs,
                 () -> fail(shown, "This node has not reached the committed offset of the primary in time"));
-        shown.whenComplete((nothing, failure) -> {
+        shown.whenComplete(checked((nothing, failure) -> {
             deadline.run();
             place.cancel(false);
-        });
+        }));
         place.thenRun(() -> fail(shown, "This node is stopping"));
-        nextIndex().whenComplete((index, failure) -> {
+        nextIndex().whenComplete(checked((index, failure) -> {
             place.cancel(false);
             if (failure == null) {
                 awaitShown(index, shown);
             } else {
                 fail(shown, Failure.describe(failure));
             }
-        });
+        }));
         return shown;
     }
 
@@ -110,8 +112,8 @@ public final class LinearizableReads {
     private void awaitShown(ReadIndex index, CompletableFuture<Void> read) {
         try {
             CompletableFuture<Void> place = readers.await(ReadLevel.COMMITTED, index.offset() - 1);
-            read.whenComplete((nothing, failure) -> place.cancel(false));
-            place.whenComplete((nothing, failure) -> answer(index, read));
+            read.whenComplete(checked((nothing, failure) -> place.cancel(false)));
+            place.whenComplete(checked((nothing, failure) -> answer(index, read)));
         } catch (TooManyReadersException e) {
             read.completeExceptionally(e);
         }
@@ -159,7 +161,7 @@ public final class LinearizableReads {
             answer = next;
             next = null;
         }
-        executor.execute(() -> Failure.staged(this::ask).whenComplete((index, failure) -> {
+        executor.execute(() -> Failure.staged(this::ask).whenComplete(checked((index, failure) -> {
             synchronized (this) {
                 isAsking = false;
             }
@@ -169,7 +171,7 @@ public final class LinearizableReads {
             } else {
                 answer.completeExceptionally(Failure.unwrap(failure));
             }
-        }));
+        })));
     }
 
     private CompletionStage<ReadIndex> ask() {

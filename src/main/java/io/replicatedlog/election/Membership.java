@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.stream.Collectors.toSet;
 
 import io.replicatedlog.election.MemberChanges.Standing;
@@ -254,13 +255,13 @@ public final class Membership {
         environment
                 .executor()
                 .execute(() -> Failure.staged(() -> parts.peers().apply(node).requestPreVote(introduction()))
-                        .whenComplete((position, failure) -> {
+                        .whenComplete(checked((position, failure) -> {
                             try {
                                 introduced.complete(id(node, position, failure));
                             } catch (RuntimeException e) {
                                 introduced.completeExceptionally(e);
                             }
-                        }));
+                        })));
         return introduced.thenCompose(id -> change(
                 node,
                 members -> members.contains(node) || members.isLearner(node) ? members : members.learning(node, id)));

@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
@@ -80,7 +81,7 @@ final class PreVote {
             Runnable answered) {
         for (Member member : voters.others()) {
             executor.execute(() -> Failure.staged(() -> peers.apply(member).requestPreVote(request))
-                    .whenComplete((position, failure) -> {
+                    .whenComplete(checked((position, failure) -> {
                         if (failure != null) {
                             LOG.log(FINE, Failure.unwrap(failure), () -> "No pre-vote from " + member);
                         }
@@ -89,7 +90,7 @@ final class PreVote {
                             refused.accept(refusal);
                         }
                         answered.run();
-                    }));
+                    })));
         }
     }
 

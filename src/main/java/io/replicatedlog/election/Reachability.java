@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.heartbeat.Quorum;
@@ -83,12 +84,12 @@ public final class Reachability {
                 .scheduler()
                 .after(
                         settings.timeoutMs(),
-                        () -> Failure.staged(this::check).whenComplete((nothing, failure) -> {
+                        () -> Failure.staged(this::check).whenComplete(checked((nothing, failure) -> {
                             if (failure != null) {
                                 LOG.log(FINE, "A check of the primary failed; the next one follows", failure);
                             }
                             scheduleCheck();
-                        }));
+                        })));
     }
 
     private CompletableFuture<Void> check() {

@@ -1,5 +1,7 @@
 package io.replicatedlog.election;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
+
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.log.Log;
@@ -112,7 +114,7 @@ final class TakeOver {
             } else {
                 progress.accept(position.end() - from);
                 Failure.staged(() -> source.read(from, epochBefore(), size.bytes()))
-                        .whenComplete(this::fetched);
+                        .whenComplete(checked(this::fetched));
             }
         } catch (RuntimeException | Error e) {
             BrokenClasses.check(e);

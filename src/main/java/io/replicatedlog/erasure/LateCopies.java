@@ -1,5 +1,6 @@
 package io.replicatedlog.erasure;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 
 import io.replicatedlog.identity.Epoch;
@@ -75,7 +76,7 @@ final class LateCopies {
         try {
             if (hasErasures && from < end) {
                 erase.apply(copies.find(from, new OfErased(end)))
-                        .whenComplete((done, failure) -> finish(failure == null ? end : from));
+                        .whenComplete(checked((done, failure) -> finish(failure == null ? end : from)));
             } else {
                 finish(end);
             }

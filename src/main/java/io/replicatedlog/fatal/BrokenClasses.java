@@ -64,6 +64,9 @@ public final class BrokenClasses {
         if (error instanceof UnsatisfiedLinkError) {
             return false; // the JVM does not remember a native library that failed to load
         }
+        if (error instanceof ClassFormatError) {
+            return true; // how Liberty reports a class file that exists, but cannot be read
+        }
         String name = error.getMessage();
         if (error instanceof NoClassDefFoundError && name != null && name.indexOf(' ') < 0) {
             return name.replace('/', '.').startsWith(OWN)

@@ -1,5 +1,6 @@
 package io.replicatedlog.heartbeat;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.INFO;
 import static java.util.logging.Level.SEVERE;
@@ -102,12 +103,12 @@ public final class Heartbeats {
 
     private void beat(Member member, Poll poll) {
         if (isWatched(member, poll)) {
-            ask(poll).whenComplete((miss, failure) -> {
+            ask(poll).whenComplete(checked((miss, failure) -> {
                 handle(member, poll, failure == null ? miss : Optional.of(Miss.of(failure)));
                 // A member that is down is counted out within four thirds of a period.
                 long delayMs = poll.health().awaitsConfirmation() ? periodMs / 3 : periodMs;
                 scheduler.after(delayMs, () -> beat(member, poll));
-            });
+            }));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.replicatedlog.primary;
 
+import static io.replicatedlog.fatal.BrokenClasses.checked;
 import static java.util.logging.Level.FINE;
 import static java.util.logging.Level.WARNING;
 
@@ -266,12 +267,12 @@ public final class SecondaryReplicator {
         Failure.staged(() -> services.traces()
                         .inReplicationSpan(
                                 log.traces(batch), batch.records().first(), count, () -> peer.replicate(batch)))
-                .whenComplete((acknowledgement, failure) -> {
+                .whenComplete(checked((acknowledgement, failure) -> {
                     if (failure == null && count > 0) {
                         meters.acknowledged(count, services.clock().nanoTime() - startNs);
                     }
                     ended(call, batch, round, acknowledgement, failure);
-                });
+                }));
     }
 
     private void ended(

@@ -96,6 +96,11 @@ final class WatchedDisk implements Disk {
     }
 
     @Override
+    public DiskFile openAs(String name, String to) throws IOException {
+        return new WatchedFile(watch(() -> disk.openAs(name, to)));
+    }
+
+    @Override
     public void delete(String name) throws IOException {
         watch(() -> disk.delete(name));
     }

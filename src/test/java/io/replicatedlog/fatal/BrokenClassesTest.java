@@ -62,6 +62,17 @@ class BrokenClassesTest {
     }
 
     @Test
+    void shouldFindAClassThatTheServerCannotRead() {
+        LinkageError unreadable = new ClassFormatError("Could not read class");
+        unreadable.setStackTrace(
+                new StackTraceElement[] {new StackTraceElement("com.ibm.Loader", "findClass", null, 1)});
+
+        BrokenClasses.check(unreadable);
+
+        assertThat(found).containsExactly(unreadable);
+    }
+
+    @Test
     void shouldSurviveErrorsThatARequestCanCause() {
         LinkageError ofLibrary = new ExceptionInInitializerError();
         ofLibrary.setStackTrace(

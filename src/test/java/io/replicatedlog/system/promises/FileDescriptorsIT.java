@@ -57,7 +57,7 @@ class FileDescriptorsIT {
                     }
                 }
                 writer = cluster.awaitPrimary().admin();
-                assertThat(member.node().log()).doesNotContain("Storage has failed", "NoClassDefFoundError");
+                assertThat(member.node().log()).doesNotContain("Storage has failed", "Node stops");
             }
 
             Member primary = cluster.awaitPrimary();
@@ -109,7 +109,7 @@ class FileDescriptorsIT {
         // With this option, the server opens the application's archive for each class.
         Map<String, String> settings = Map.of(
                 "JVM_ARGS",
-                LibertyNode.QUICK_COMPILER + " -Dzip.reaper.slow.pend.min=1000000 -Dzip.reaper.slow.pend.max=2000000");
+                LibertyNode.QUICK_COMPILER + " -Dzip.reaper.quick.pend.min=0 -Dzip.reaper.quick.pend.max=0");
         try (LibertyNode node = LibertyCluster.node("descriptors", "broken", settings)) {
             LogClient client = node.launch().awaitReady().client();
             assertThat(client.append("kept", 1).status()).isEqualTo(200);

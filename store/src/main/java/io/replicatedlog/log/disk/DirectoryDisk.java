@@ -196,6 +196,21 @@ public final class DirectoryDisk implements Disk {
     }
 
     @Override
+    public DiskFile openAs(String name, String to) throws IOException {
+        explained(
+                directory.resolve(name),
+                () -> Files.size(directory.resolve(name))); // opening would create a missing file
+        DiskFile file = new ChannelFile(directory.resolve(name), directory.resolve(to));
+        try {
+            rename(name, to);
+            return file;
+        } catch (Throwable e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    @Override
     public void delete(String name) throws IOException {
         explained(directory.resolve(name), () -> Files.deleteIfExists(directory.resolve(name)));
     }
@@ -249,7 +264,12 @@ public final class DirectoryDisk implements Disk {
         }
 
         ChannelFile(Path path, FileAttribute<?>... ifNew) throws IOException {
-            this.path = path;
+            this(path, path, ifNew);
+        }
+
+        /** @param renamed the path that the file has from its first use on */
+        ChannelFile(Path path, Path renamed, FileAttribute<?>... ifNew) throws IOException {
+            this.path = renamed;
             this.channel = explained(path, () -> FileChannel.open(path, Set.of(CREATE, READ, WRITE), ifNew));
             try {
                 this.key = keyOf(path);

@@ -35,6 +35,12 @@ public interface Disk extends AutoCloseable {
     /** Renames a file atomically, replacing any file with the new name; durable on return if the file's content is. */
     void rename(String name, String to) throws IOException;
 
+    /** Renames a file and opens it. A disk with limited descriptors opens it first, so that a shortage leaves the names unchanged. */
+    default DiskFile openAs(String name, String to) throws IOException {
+        rename(name, to);
+        return open(to);
+    }
+
     /** Deletes a file if it exists; durable after {@link #force}. */
     void delete(String name) throws IOException;
 

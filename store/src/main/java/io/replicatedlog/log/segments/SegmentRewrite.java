@@ -113,8 +113,7 @@ final class SegmentRewrite {
             disk.delete(Segment.indexName(first));
             disk.force();
         }
-        disk.rename(temporary, Segment.name(first));
-        return new Segment(first, disk.open(Segment.name(first)), index);
+        return new Segment(first, disk.openAs(temporary, Segment.name(first)), index);
     }
 
     /** Deletes the temporary file, if it exists. */

@@ -855,7 +855,7 @@ public final class SegmentedLog implements Log, AutoCloseable {
                 if (rewrite.missingBytes() > 0) {
                     rewrite.copy(bytes -> {});
                 }
-                failure.attempt("Cannot replace " + old.locate(disk), () -> {
+                failure.attemptOrReject("Cannot replace " + old.locate(disk), () -> {
                     if (rewrite.sizeInBytes() > 0) { // otherwise the next segment has the same name
                         boolean wasSealed = segments.isSealed(old);
                         Segment copy = rewrite.install();

@@ -292,6 +292,14 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
+    public DiskFile openAs(String name, String to) throws IOException {
+        synchronized (this) {
+            takeDescriptor(name);
+        }
+        return Disk.super.openAs(name, to);
+    }
+
+    @Override
     public synchronized void delete(String name) throws IOException {
         change();
         files.remove(name);
