@@ -12,7 +12,12 @@ WORKDIR /build
 # Once without sources: what Maven fetches, the runtime above all, is a layer that stays until a POM changes.
 # Maven reads the POM of every module, also of those that it does not build.
 COPY pom.xml .
-COPY server/pom.xml server/
+COPY src/pom.xml src/
+COPY common/pom.xml common/
+COPY store-tests/pom.xml store-tests/
+COPY test-fixtures/pom.xml test-fixtures/
+COPY distribution/pom.xml distribution/
+COPY system-tests/pom.xml system-tests/
 COPY store/pom.xml store/
 COPY clients/java/pom.xml clients/java/
 COPY clients/postgres/pom.xml clients/postgres/
@@ -22,16 +27,13 @@ COPY clients/junit/pom.xml clients/junit/
 COPY clients/quarkus/pom.xml clients/quarkus/
 COPY clients/spring/pom.xml clients/spring/
 COPY examples/ examples/
-ENV BUILD_SERVER="mvn -q -B -pl server -am -Dquick -Dmaven.test.skip -Dmaven.antrun.skip"
-RUN $BUILD_SERVER prepare-package && mvn -q -B -N liberty:install-server
+RUN mvn -q -B prepare-package -pl src -am -Dmaven.test.skip && mvn -q -B -N liberty:install-server
+COPY common/ common/
 COPY store/ store/
 COPY clients/ clients/
+COPY distribution/ distribution/
 COPY src/main/ src/main/
-RUN $BUILD_SERVER package
-# Only the features that the configuration names, and those of doors that are still open: they can be closed when a container starts.
-RUN TLS=on TELEMETRY=on \
-      target/liberty/wlp/bin/server package replicated-log --include=minify --archive=/build/minified.jar && \
-    mkdir /node && cd /node && jar xf /build/minified.jar wlp && chmod +x wlp/bin/server
+RUN mvn -q -B package -pl distribution -am -P '!connector' -Djar.skip -Dmaven.test.skip
 
 FROM ${BASE}
 
@@ -41,13 +43,10 @@ USER root
 RUN mkdir -p /data /logs /opt/ol/wlp/output && \
     ln -s /opt/ol/wlp/usr/servers/replicated-log /config && ln -s /opt/ol/wlp/output/replicated-log /output && \
     chown -R 1001:0 /data /logs /opt/ol && chmod -R g=u /data /logs /opt/ol
-COPY --from=build --chown=1001:0 /node/wlp/ /opt/ol/wlp/
+COPY --from=build --chown=1001:0 /build/target/minified/wlp/ /opt/ol/wlp/
 # For the commands of replicated-log.
-COPY --from=build --chown=1001:0 /build/store/target/classes/io/ /opt/replicated-log/io/
-COPY --from=build --chown=1001:0 /build/clients/java/target/classes/io/ /opt/replicated-log/io/
-COPY --from=build --chown=1001:0 /build/clients/postgres/target/classes/io/ /opt/replicated-log/io/
-COPY --from=build --chown=1001:0 /build/clients/cli/target/classes/io/replicatedlog/cli/ /opt/replicated-log/io/replicatedlog/cli/
-COPY --from=build --chown=1001:0 /build/clients/cli/target/lib/ /opt/replicated-log/lib/
+COPY --from=build --chown=1001:0 /build/target/commands/io/ /opt/replicated-log/io/
+COPY --from=build --chown=1001:0 /build/target/commands/lib/ /opt/replicated-log/lib/
 COPY container/ /usr/local/bin/
 
 USER 1001

@@ -13,6 +13,7 @@
   <description>The modules of the Replicated Log, and the versions and checks that they share.</description>
 
   <modules>
+    <module>common</module>
     <module>store</module>
     <module>clients/java</module>
     <module>clients/postgres</module>
@@ -23,8 +24,12 @@
     <module>clients/spring</module>
     <module>examples/shop/orders</module>
     <module>examples/shop/billing</module>
+    <module>test-fixtures</module>
+    <module>store-tests</module>
+    <module>src</module>
+    <module>distribution</module>
     <!-- The last one, because its tests run the others. -->
-    <module>server</module>
+    <module>system-tests</module>
   </modules>
 
   <properties>
@@ -63,6 +68,11 @@
 
     <!-- Tests. The profile "exhaustive" runs all of them, and "gate" those of .ci/run. -->
     <unit.groups>!exhaustive</unit.groups>
+    <!-- -Dtest finds its class in whichever module has it. .ci/run checks that each class it names has run. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+    <!-- Skips the unit tests of every module before the system tests. -->
+    <unit.skip>${maven.test.skip}</unit.skip>
+    <maven.test.skip>false</maven.test.skip>
     <integration.groups/>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
@@ -86,6 +96,7 @@
     <arquillian.version>1.10.2.Final</arquillian.version>
     <arquillian-liberty.version>2.1.3</arquillian-liberty.version>
     <microshed.version>0.9.2</microshed.version>
+    <shrinkwrap.version>1.2.6</shrinkwrap.version>
     <jimfs.version>1.3.1</jimfs.version>
     <parsson.version>1.1.9</parsson.version>
     <jackson-3.version>3.3.0</jackson-3.version>
@@ -100,6 +111,7 @@
     <cyclonedx-maven-plugin.version>2.9.3</cyclonedx-maven-plugin.version>
     <liberty-maven-plugin.version>3.12.0</liberty-maven-plugin.version>
     <maven-antrun-plugin.version>3.2.0</maven-antrun-plugin.version>
+    <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
@@ -112,6 +124,7 @@
     <maven-resources-plugin.version>3.3.1</maven-resources-plugin.version>
     <maven-source-plugin.version>3.3.1</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
+    <maven-surefire-report-plugin.version>3.6.0</maven-surefire-report-plugin.version>
     <maven-war-plugin.version>3.5.1</maven-war-plugin.version>
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
@@ -195,6 +208,9 @@
               <version>${liberty.version}</version>
               <type>zip</type>
             </runtimeArtifact>
+            <runtimeInstallDirectory>${maven.multiModuleProjectDirectory}/target/liberty</runtimeInstallDirectory>
+            <skipTests>true</skipTests>
+            <skipITs>true</skipITs>
           </configuration>
         </plugin>
         <plugin>
@@ -226,6 +242,25 @@
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${maven-surefire-plugin.version}</version>
+          <configuration>
+            <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
+            <argLine>${integration.options} -Dsun.net.httpserver.nodelay=true -Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
+            <forkCount>${integration.forks}</forkCount>
+            <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
+            <skipTests>${skipTests}</skipTests>
+            <groups>${integration.groups}</groups>
+            <includes>
+              <include>${integration.tests}</include>
+            </includes>
+            <systemPropertyVariables>
+              <maven-dependency-plugin.version>${maven-dependency-plugin.version}</maven-dependency-plugin.version>
+            </systemPropertyVariables>
+          </configuration>
+        </plugin>
+        <!-- Dev mode runs it after the tests. -->
+        <plugin>
+          <artifactId>maven-surefire-report-plugin</artifactId>
+          <version>${maven-surefire-report-plugin.version}</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -250,6 +285,7 @@
             <includes>
               <include>**/*Test.java</include>
             </includes>
+            <skip>${unit.skip}</skip>
             <groups>${unit.groups}</groups>
             <systemPropertyVariables>
               <seeds.percent>${seeds.percent}</seeds.percent>
@@ -320,15 +356,6 @@
         </executions>
       </plugin>
 
-      <!-- This POM shares the folder "target" with the server, so `mvn failsafe:integration-test` would run the server's tests twice. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <inherited>false</inherited>
-        <configuration>
-          <skip>true</skip>
-        </configuration>
-      </plugin>
-
       <!-- `mvn spotless:apply` formats, and the profile "lint" checks. -->
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
@@ -340,9 +367,9 @@
             <includes>
               <include>src/main/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
-              <include>src/benchmarks/java/**/*.java</include>
-              <include>src/test/programs/*/src/test/java/**/*.java</include>
-              <include>store/src/**/*.java</include>
+              <include>*/src/main/java/**/*.java</include>
+              <include>*/src/test/java/**/*.java</include>
+              <include>system-tests/programs/*/src/test/java/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
               <include>examples/*/*/src/**/*.java</include>
             </includes>
@@ -425,19 +452,6 @@
       </build>
     </profile>
 
-    <!-- -Dtest=none skips the unit tests. A misspelled name of a test still fails the build. -->
-    <profile>
-      <id>no-unit-tests</id>
-      <activation>
-        <property>
-          <name>test</name>
-          <value>none</value>
-        </property>
-      </activation>
-      <properties>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
     <profile>
       <id>lint</id>
       <build>

@@ -93,9 +93,8 @@ program() { run_class Main "$@"; }
 
 # run_class NAME ARGUMENT…: runs a class below the package of the commands
 run_class() {
-  local classes=$project/target/classes:$project/clients/cli/target/classes:$project/clients/java/target/classes:$project/clients/postgres/target/classes
   LC_ALL=C.UTF-8 LANGUAGE=en REPLICATEDLOG_TOKEN=${TOKEN-} "${JAVA_HOME:+$JAVA_HOME/bin/}java" -XX:TieredStopAtLevel=1 \
-    -cp "$classes:$project/clients/cli/target/lib/*" "io.replicatedlog.cli.$1" "${@:2}"
+    -cp "$project/target/commands:$project/target/commands/lib/*" "io.replicatedlog.cli.$1" "${@:2}"
 }
 
 # change NODE COMMAND…: runs a command of the program about NODE. Sets "why" if it fails.

@@ -4,5 +4,5 @@ import globals from 'globals';
 export default [
   js.configs.recommended,
   { languageOptions: { globals: globals.browser } },
-  { files: ['src/test/**'], languageOptions: { globals: globals.node } },
+  { files: ['system-tests/**'], languageOptions: { globals: globals.node } },
 ];

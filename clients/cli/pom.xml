@@ -14,12 +14,10 @@
   <artifactId>replicated-log-cli</artifactId>
 
   <name>Replicated Log Commands</name>
-  <description>The program replicated-log. The server's module puts it into replicated-log.jar.</description>
+  <description>The program replicated-log. The distribution puts it into replicated-log.jar.</description>
 
   <properties>
     <source.folder>src</source.folder>
-    <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <forkCount>${client.forks}</forkCount>
   </properties>
 
@@ -92,28 +90,10 @@
     </resources>
 
     <plugins>
-      <!-- The server adds these libraries to its bill of materials. -->
+      <!-- The distribution adds these libraries to its bill of materials. -->
       <plugin>
         <groupId>org.cyclonedx</groupId>
         <artifactId>cyclonedx-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <version>${maven-dependency-plugin.version}</version>
-        <executions>
-          <execution>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>io.replicatedlog</excludeGroupIds>
-              <stripVersion>true</stripVersion>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>

@@ -19,8 +19,6 @@
   <properties>
     <source.folder>src</source.folder>
     <maven.javadoc.skip>false</maven.javadoc.skip>
-    <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
   <dependencyManagement>

@@ -18,8 +18,6 @@
 
   <properties>
     <source.folder>src</source.folder>
-    <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
   <dependencies>
@@ -30,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-store</artifactId>
+      <artifactId>replicated-log-common</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -18,8 +18,6 @@
 
   <properties>
     <source.folder>src</source.folder>
-    <!-- The server is built later, and fails if -Dtest names a test that no module has. -->
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
 
   <dependencies>

@@ -1,4 +1,4 @@
-// Prints what a package exports, one fact a line: exports.js TARBALL. src/test/released/README.md describes the lists.
+// Prints what a package exports, one fact a line: exports.js TARBALL. system-tests/released/README.md describes the lists.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';

@@ -1,4 +1,4 @@
-"""Prints what a wheel exports, one fact a line: exports.py WHEEL. src/test/released/README.md describes the lists."""
+"""Prints what a wheel exports, one fact a line: exports.py WHEEL. system-tests/released/README.md describes the lists."""
 
 import dataclasses
 import dis

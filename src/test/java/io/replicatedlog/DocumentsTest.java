@@ -58,7 +58,10 @@ class DocumentsTest {
                         "src/main",
                         "store/src",
                         "src/test/java",
-                        "src/benchmarks",
+                        "system-tests/src",
+                        "test-fixtures/src",
+                        "store-tests/src",
+                        "common/src",
                         "clients/java/src",
                         "monitoring",
                         "kube",
@@ -70,7 +73,7 @@ class DocumentsTest {
                                 "compose.tls.yaml",
                                 "compose.secure.yaml",
                                 "pom.xml",
-                                "server/pom.xml")
+                                "src/pom.xml")
                         .map(Path::of));
 
         assertThat(others)

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Rules for the manual as a whole. */
 class ManualTest {
 
-    private static final Path TESTS = Path.of("src/test/java/io/replicatedlog/system/operation");
+    private static final Path TESTS = Path.of("system-tests/src/test/java/io/replicatedlog/system/operation");
 
     /** The tests that run a page's examples in place of {@code DocumentsIT}. */
     private static final Map<String, String> RUN_BY = Map.of(

@@ -69,7 +69,7 @@ record Selections(Log log, NamedStreams streams) {
     private long erasedBefore(String prefix, long until) {
         long[] offsets = log.erasures(0, until);
         for (int i = offsets.length - 1; i >= 0; i--) {
-            Optional<Erasure> same = Erasure.at(log, offsets[i])
+            Optional<Erasure> same = log.erasureAt(offsets[i])
                     .filter(earlier -> earlier.streams().equals(prefix));
             if (same.isPresent()) {
                 return same.get().before();

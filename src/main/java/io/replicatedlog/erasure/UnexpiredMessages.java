@@ -89,7 +89,7 @@ final class UnexpiredMessages {
         for (; readEnd < records.end(); readEnd++) {
             String stream = records.streamAt(readEnd);
             if (records.kindAt(readEnd) == Entry.Kind.ERASURE) {
-                Erasure.of(records.entryAt(readEnd)).ifPresent(this::forget);
+                records.entryAt(readEnd).asErasure().ifPresent(this::forget);
             } else if (stream != null && records.kindAt(readEnd) == Entry.Kind.MESSAGE) {
                 rules.selectionOf(stream).ifPresent(selection -> add(selection, readEnd, readEnd, nowMs));
             }

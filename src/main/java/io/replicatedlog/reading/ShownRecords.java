@@ -65,7 +65,7 @@ public final class ShownRecords {
     /** The committed erasures that may select entries from an offset on. */
     public Stream<Erasure> erasuresOf(long from) {
         return LongStream.of(log.erasures(from, readers.end(ReadLevel.COMMITTED)))
-                .mapToObj(offset -> Erasure.at(log, offset))
+                .mapToObj(offset -> log.erasureAt(offset))
                 .flatMap(Optional::stream)
                 .filter(erasure -> erasure.before() > from);
     }

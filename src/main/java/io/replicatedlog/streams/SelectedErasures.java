@@ -18,7 +18,7 @@ public record SelectedErasures(StreamPattern streams, ShownRecords shown) {
     /** Empty unless the log has such an erasure at this offset. */
     public Optional<Entry> at(long offset) {
         return entryAt(offset)
-                .flatMap(entry -> Erasure.of(entry)
+                .flatMap(entry -> entry.asErasure()
                         .flatMap(this::narrowed)
                         .map(erasure -> new Entry(
                                 offset,

@@ -58,7 +58,8 @@ record StreamRuns(BufferedStore store, int runOffsets) {
                 continue;
             }
             if (Erasure.STREAM.equals(name)) {
-                Erasure.of(page.entryAt(offset))
+                page.entryAt(offset)
+                        .asErasure()
                         .filter(erasure -> !erasure.isOfOneEntry())
                         .ifPresent(erasure -> erased.merge(erasure.streams(), erasure.before(), Math::max));
             }

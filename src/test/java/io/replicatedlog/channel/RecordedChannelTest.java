@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** This release makes the calls of a recorded channel, and reads and writes its frames ({@code src/test/released/README.md}). */
+/** This release makes the calls of a recorded channel, and reads and writes its frames ({@code system-tests/released/README.md}). */
 @ParameterizedClass
 @EnumSource(value = Release.class, from = "WITH_PACKAGES")
 class RecordedChannelTest {

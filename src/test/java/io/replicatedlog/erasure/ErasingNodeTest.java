@@ -200,8 +200,8 @@ class ErasingNodeTest extends LoneNode {
         finish(node.erasures().ofEntry(0, true, any -> {}).append(CAUSE));
         time.advance(400_000);
 
-        assertThat(Erasure.at(node.storage().log(), 2)).contains(new Erasure("customer-1", 2));
-        assertThat(Erasure.at(node.storage().log(), 3)).contains(Erasure.ofEntry(0));
+        assertThat(node.storage().log().erasureAt(2)).contains(new Erasure("customer-1", 2));
+        assertThat(node.storage().log().erasureAt(3)).contains(Erasure.ofEntry(0));
         assertThat(node.storage().log().erasedUntil()).isEqualTo(4);
         assertThat(files()).contains("kept");
     }

@@ -58,7 +58,7 @@ class PeerConnectionIT {
 
     @Deployment
     static WebArchive application() {
-        return ShrinkWrap.createFromZipFile(WebArchive.class, new File("target/replicated-log.war"))
+        return ShrinkWrap.createFromZipFile(WebArchive.class, new File("src/target/replicated-log.war"))
                 .addClasses(PeerConnectionIT.class, Pause.class);
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The compatibility of the calls between nodes with every release, whose calls were recorded
- * ({@code src/test/released/README.md}). During a rolling upgrade, nodes of both releases call each other: this release
+ * ({@code system-tests/released/README.md}). During a rolling upgrade, nodes of both releases call each other: this release
  * must read the recorded calls, and write the same ones.
  */
 class RecordedCallsTest {

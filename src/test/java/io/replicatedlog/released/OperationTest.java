@@ -2,6 +2,7 @@ package io.replicatedlog.released;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.replicatedlog.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,8 @@ class OperationTest {
                     .filter(command -> known.contains(command.split(" ")[0]))
                     .forEach(command -> commands.add("./" + script + " " + command));
         }
-        try (Stream<Path> benchmarks = Files.list(Path.of("src/benchmarks/java/io/replicatedlog/system/benchmark"))) {
+        try (Stream<Path> benchmarks =
+                Files.list(Path.of("system-tests/src/test/java/io/replicatedlog/system/benchmark"))) {
             benchmarks
                     .flatMap(file -> found(OPTION, Text.of(file)))
                     .forEach(option -> commands.add("./lab bench -D" + option));
@@ -84,6 +86,9 @@ class OperationTest {
                         line.replaceAll("--from=\\S+|\\S+ (?=\\S+$)", "")) // the source path belongs to another image
                 .flatMap(line -> found(PATH, line))
                 .forEach(lines::add);
+        if (lines.contains("/opt/replicated-log/io/")) {
+            lines.add("/opt/replicated-log/" + Main.class.getPackageName().replace('.', '/') + "/");
+        }
         found(INSTRUCTION, file).flatMap(OperationTest::instruction).forEach(lines::add);
         try (Stream<Path> programs = Files.list(Path.of("container"))) {
             programs.forEach(program -> lines.add("/usr/local/bin/" + program.getFileName()));

@@ -55,7 +55,7 @@ class JvmOptionsTest {
                 ". \"$SERVER_CONFIG_DIR/launch.sh\"; eval \"exec \\\"\\$0\\\" $JVM_ARGS \\\"\\$@\\\"\"",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--add-opens=java.base/sun.net=ALL-UNNAMED",
-                "--class-path=target/test-classes",
+                "--class-path=src/target/test-classes",
                 FailedLookUps.class.getName());
         start.environment()
                 .put("SERVER_CONFIG_DIR", OPTIONS.toAbsolutePath().getParent().toString());

@@ -35,7 +35,7 @@ final class Archive {
         int count = (int) Math.min(committed, log.end()) - messages.size();
         if (count > 0) {
             log.read(messages.size(), count, Integer.MAX_VALUE).forEach(entry -> {
-                Erasure.of(entry).ifPresent(erasure -> erasures.put(entry.offset(), erasure));
+                entry.asErasure().ifPresent(erasure -> erasures.put(entry.offset(), erasure));
                 messages.add(Attempt.messageOf(entry));
                 startAtCommit.add(highestStart);
             });

@@ -63,7 +63,7 @@ final class ErasureInvariants {
 
         List<Entry> local = read(node.process().wholeLog(ReadLevel.LOCAL));
         List<Erasure> seen =
-                local.stream().flatMap(entry -> Erasure.of(entry).stream()).toList();
+                local.stream().flatMap(entry -> entry.asErasure().stream()).toList();
         assertThat(local)
                 .as("messages that %s shows together with their erasure", node)
                 .noneMatch(entry -> entry.kind() == Entry.Kind.MESSAGE

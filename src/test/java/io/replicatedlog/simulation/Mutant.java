@@ -40,8 +40,10 @@ record Mutant(
         Path list, String title, Kind kind, int hint, Optional<String> test, Map<Path, List<List<String>>> changes) {
 
     private static final Path FAULTS = Path.of("src/test/resources/mutants");
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src/main/java/io/replicatedlog"), Path.of("store/src/main/java/io/replicatedlog"));
+    private static final List<Path> SOURCES = List.of(
+            Path.of("src/main/java/io/replicatedlog"),
+            Path.of("store/src/main/java/io/replicatedlog"),
+            Path.of("common/src/main/java/io/replicatedlog"));
     private static final String HINT = ", try seed ";
     private static final String TEST = "test ";
 

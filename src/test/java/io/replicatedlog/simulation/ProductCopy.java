@@ -9,6 +9,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,8 +37,14 @@ final class ProductCopy extends URLClassLoader {
     /** Tests capture the lines of loggers, which all copies share. So only one test runs at a time. */
     private static final Object TESTS = new Object();
 
-    private ProductCopy(List<URL> places) {
+    /** Mutants also name tests of the store, which are not on the class path. */
+    private static final Path STORE_TESTS = Path.of("store-tests/src/test/java");
+
+    private final Path directory;
+
+    private ProductCopy(List<URL> places, Path directory) {
         super(places.toArray(URL[]::new), ProductCopy.class.getClassLoader());
+        this.directory = directory;
     }
 
     /**
@@ -52,12 +59,19 @@ final class ProductCopy extends URLClassLoader {
         for (String entry : CLASS_PATH.split(File.pathSeparator)) {
             places.add(Path.of(entry).toUri().toURL());
         }
-        return new ProductCopy(places);
+        return new ProductCopy(places, directory);
     }
 
     private static void compile(List<Path> sources, Path directory) {
-        List<String> options =
-                new ArrayList<>(List.of("-nowarn", "-proc:none", "-d", directory.toString(), "-cp", CLASS_PATH));
+        List<String> options = new ArrayList<>(List.of(
+                "-nowarn",
+                "-proc:none",
+                "-d",
+                directory.toString(),
+                "-cp",
+                CLASS_PATH,
+                "-sourcepath",
+                STORE_TESTS.toString()));
         sources.forEach(source -> options.add(source.toString()));
         assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options.toArray(String[]::new)))
                 .as("the result of the compiler")
@@ -97,6 +111,12 @@ final class ProductCopy extends URLClassLoader {
      */
     Optional<Throwable> test(String test, Duration limit) throws ClassNotFoundException {
         String[] name = test.split("#");
+        Path ofStore = STORE_TESTS.resolve((PROJECT + name[0]).replace('.', '/') + ".java");
+        synchronized (this) {
+            if (Files.exists(ofStore) && findResource((PROJECT + name[0]).replace('.', '/') + ".class") == null) {
+                compile(List.of(ofStore), directory);
+            }
+        }
         PostDiscoveryFilter byName = found -> FilterResult.includedIf(found.getSource()
                 .filter(source -> source instanceof MethodSource method && name[1].equals(method.getMethodName()))
                 .isPresent());

@@ -73,7 +73,7 @@ class WiringIT {
 
     @Deployment
     static WebArchive application() {
-        return ShrinkWrap.createFromZipFile(WebArchive.class, new File("target/replicated-log.war"))
+        return ShrinkWrap.createFromZipFile(WebArchive.class, new File("src/target/replicated-log.war"))
                 .filter(WiringIT::isForThisSystem)
                 .addPackage(WiringIT.class.getPackage());
     }

@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The entries that one erasure selects. An erasure is an entry of the kind {@link Entry.Kind#ERASURE}, whose message is JSON
+ * The entries that one erasure selects. An erasure is an entry of the kind {@code ERASURE}, whose message is JSON
  * that starts in one of these two ways:
  *
  * <pre>
@@ -58,21 +58,6 @@ public record Erasure(String streams, long before) {
     public static Optional<Instant> until(String message) {
         Matcher until = UNTIL.matcher(message);
         return until.lookingAt() ? Optional.of(Instant.parse(until.group(1))) : Optional.empty();
-    }
-
-    /** Empty for an entry of another kind. */
-    public static Optional<Erasure> of(Entry entry) {
-        return entry.kind() == Entry.Kind.ERASURE ? parse(entry.offset(), entry.message()) : Optional.empty();
-    }
-
-    /** The erasure at an offset; empty if that entry is gone, or is no erasure. */
-    public static Optional<Erasure> at(Log log, long offset) {
-        try {
-            Records one = log.read(offset, 1, 1);
-            return one.isEmpty() ? Optional.empty() : of(one.entryAt(offset));
-        } catch (TrimmedException e) {
-            return Optional.empty(); // so is every entry that it selects
-        }
     }
 
     /** @param moreMembers JSON, each member after a comma */

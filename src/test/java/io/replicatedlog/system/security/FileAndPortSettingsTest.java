@@ -3,10 +3,8 @@ package io.replicatedlog.system.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.nimbusds.jose.jwk.JWK;
 import io.replicatedlog.log.disk.DirectoryDisk;
 import io.replicatedlog.system.fixture.Command;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -177,15 +175,7 @@ class FileAndPortSettingsTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
-                Path.of("target/classes").toAbsolutePath()
-                        + File.pathSeparator
-                        + Path.of("target/test-classes").toAbsolutePath()
-                        + File.pathSeparator
-                        + JWK.class
-                                .getProtectionDomain()
-                                .getCodeSource()
-                                .getLocation()
-                                .getPath(),
+                System.getProperty("java.class.path"),
                 CheckedStart.class.getName()));
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);

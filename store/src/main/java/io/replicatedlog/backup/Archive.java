@@ -271,7 +271,7 @@ public final class Archive {
                 continue;
             }
             if (part.end() > end) {
-                readErasures(part, from, end, entry -> Erasure.of(entry).ifPresent(all::add));
+                readErasures(part, from, end, entry -> entry.asErasure().ifPresent(all::add));
             } else {
                 Optional<List<Erasure>> listed = ofFile.isPresent() ? ofFile : Summary.listed(part.file());
                 (listed.isPresent()

@@ -1,7 +1,6 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.log.Entry;
-import io.replicatedlog.log.Erasure;
 import io.replicatedlog.log.Erasures;
 import io.replicatedlog.log.RecordFormat;
 import io.replicatedlog.log.Records;
@@ -92,7 +91,7 @@ final class ArchiveSection {
     }
 
     private void report(Entry entry) {
-        Erasure.of(entry)
+        entry.asErasure()
                 .filter(erasure -> !erasure.isOfOneEntry() || erasure.before() <= end)
                 .ifPresent(erasure -> {
                     later.add(erasure);

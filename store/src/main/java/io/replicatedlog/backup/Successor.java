@@ -46,7 +46,7 @@ record Successor(Archive source, Archive next) {
         List<Entry> found = new ArrayList<>();
         next.readErasures(
                 fork,
-                entry -> Erasure.of(entry)
+                entry -> entry.asErasure()
                         .filter(erasure -> erasure.before() == fork && !erasure.isOfOneEntry())
                         .ifPresent(erasure -> found.add(entry)));
         for (Entry entry : found) {
@@ -55,7 +55,7 @@ record Successor(Archive source, Archive next) {
                     ? Optional.empty()
                     : source.first(new Archive.Selection(fork, until.get().toEpochMilli(), Long.MAX_VALUE));
             erasures.add(new Erasure(
-                    Erasure.of(entry).orElseThrow().streams(),
+                    entry.asErasure().orElseThrow().streams(),
                     firstKept.map(Entry::offset).orElse(source.end())));
         }
     }

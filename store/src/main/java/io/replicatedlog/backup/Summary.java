@@ -31,7 +31,7 @@ final class Summary {
             earliestMs = Math.min(earliestMs, records.timestampAt(offset));
             latestMs = Math.max(latestMs, records.timestampAt(offset));
             if (records.kindAt(offset) == Entry.Kind.ERASURE) {
-                Erasure.of(records.entryAt(offset)).ifPresent(erasures::add);
+                records.entryAt(offset).asErasure().ifPresent(erasures::add);
             }
         }
     }

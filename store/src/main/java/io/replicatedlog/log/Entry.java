@@ -6,6 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Optional;
 
 /**
  * A message with its position in the log.
@@ -95,5 +96,10 @@ public record Entry(
 
     public static boolean isFingerprint(String key) {
         return key.startsWith(FINGERPRINT);
+    }
+
+    /** What this entry erases; empty for an entry of another kind. */
+    public Optional<Erasure> asErasure() {
+        return kind == Kind.ERASURE ? Erasure.parse(offset, message) : Optional.empty();
     }
 }

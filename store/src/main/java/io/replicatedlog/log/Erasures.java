@@ -30,7 +30,7 @@ public final class Erasures {
     /** Adds the erasures that a log has in {@code [from, until)}. */
     public Erasures addFrom(Log log, long from, long until) {
         for (long offset : log.erasures(from, until)) {
-            Erasure.at(log, offset).ifPresent(this::add);
+            log.erasureAt(offset).ifPresent(this::add);
         }
         return this;
     }

@@ -2,6 +2,7 @@ package io.replicatedlog.log;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -179,6 +180,16 @@ public interface Log {
 
     /** The offsets of the erasures in {@code [from, until)}, in order. Does not wait for the disk. */
     long[] erasures(long from, long until);
+
+    /** The erasure at an offset; empty if that entry is gone, or is no erasure. */
+    default Optional<Erasure> erasureAt(long offset) {
+        try {
+            Records one = read(offset, 1, 1);
+            return one.isEmpty() ? Optional.empty() : one.entryAt(offset).asErasure();
+        } catch (TrimmedException e) {
+            return Optional.empty(); // so is every entry that it selects
+        }
+    }
 
     /** Every erasure below this offset is applied to the stored records. Falls if records may have come back, as in a repair. */
     long erasedUntil();

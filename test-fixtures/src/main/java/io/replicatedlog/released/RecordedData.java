@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Data directories and backups that a release wrote; {@code src/test/released/README.md} describes how. */
+/** Data directories and backups that a release wrote; {@code system-tests/released/README.md} describes how. */
 public record RecordedData(Release release) {
 
     /** A node that was the last member of its log. */

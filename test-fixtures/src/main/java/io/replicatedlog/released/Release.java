@@ -3,7 +3,7 @@ package io.replicatedlog.released;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 
-/** The releases that are recorded in {@code src/test/released}, oldest first. */
+/** The releases that are recorded in {@code system-tests/released}, oldest first. */
 public enum Release {
     BEFORE_STREAMS("197f5b3"),
     WITH_STREAMS("67b963b"),
@@ -58,7 +58,7 @@ public enum Release {
 
     /** A file or a folder of this release's recording. */
     public Path file(String name) {
-        return Path.of("src", "test", "released", commit, name);
+        return Path.of("system-tests", "released", commit, name);
     }
 
     /** The abbreviated id of the commit. */

@@ -36,7 +36,7 @@ class ProgramTest {
     private static final String PRIMARY = """
             {'role':'PRIMARY','url':'http://a','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':9,'committed':9,
             'secondaries':[{'url':'http://b','state':'learner','health':'UNHEALTHY','acknowledged':4,'lag':5,'lastError':'refused'}]}""";
-    private static final Path RECORDED = Path.of("../../src/test/released/67b963b/data");
+    private static final Path RECORDED = Path.of("../../system-tests/released/67b963b/data");
 
     @TempDir
     private Path folder;

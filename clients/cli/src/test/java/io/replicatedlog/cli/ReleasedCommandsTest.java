@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** Every command line of a release is still accepted; {@code src/test/released/README.md} describes the lists. */
+/** Every command line of a release is still accepted; {@code system-tests/released/README.md} describes the lists. */
 class ReleasedCommandsTest {
 
     private final Set<String> accepted = new TreeSet<>();
@@ -25,7 +25,7 @@ class ReleasedCommandsTest {
     @ValueSource(strings = {"0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028"})
     void shouldStillHaveEveryCommandAndOptionAndRequireNoMore(String release) throws IOException {
         describe("replicated-log", Program.parser(null).getCommandSpec());
-        Path list = Path.of("../../src/test/released", release, "lists/jar-commands.txt");
+        Path list = Path.of("../../system-tests/released", release, "lists/jar-commands.txt");
         if (release.equals(System.getProperty("released.write"))) {
             Files.write(
                     list,

@@ -24,7 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class Sandbox implements AutoCloseable {
 
     static final Path BACKUP =
-            Path.of("../../src/test/released/67b963b/data/full.backup").toAbsolutePath();
+            Path.of("../../system-tests/released/67b963b/data/full.backup").toAbsolutePath();
 
     record Result(int status, String out, String err) {}
 

@@ -14,7 +14,7 @@ import org.eclipse.microprofile.reactive.messaging.spi.Connector;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every attribute of a release is still read; {@code src/test/released/README.md} describes the lists. */
+/** Every attribute of a release is still read; {@code system-tests/released/README.md} describes the lists. */
 class ReleasedAttributesTest {
 
     /** The attributes that a channel of a release must have. */
@@ -30,7 +30,7 @@ class ReleasedAttributesTest {
                 "connector " + LogConnector.class.getAnnotation(Connector.class).value());
         IncomingSettings.read(watched("incoming"), Set.of(), log, JSON);
         new OutgoingChannel(watched("outgoing"), log, JSON, Runnable::run);
-        Path list = Path.of("../../src/test/released", release, "lists/connector-attributes.txt");
+        Path list = Path.of("../../system-tests/released", release, "lists/connector-attributes.txt");
         if (release.equals(System.getProperty("released.write"))) {
             Files.write(list, read);
         }

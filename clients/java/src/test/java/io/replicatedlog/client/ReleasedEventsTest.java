@@ -14,7 +14,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Typed events are read and written with the bytes of each release; see {@code src/test/released/README.md}. */
+/** Typed events are read and written with the bytes of each release; see {@code system-tests/released/README.md}. */
 @ParameterizedClass
 @ValueSource(strings = "6a71028")
 public class ReleasedEventsTest {
@@ -64,7 +64,7 @@ public class ReleasedEventsTest {
     }
 
     private void assertSameBytes(String library, LogClientBuilder configured) throws IOException {
-        Path file = Path.of("../../src/test/released", release, "events", library + ".ndjson");
+        Path file = Path.of("../../system-tests/released", release, "events", library + ".ndjson");
         try (LogClient log = configured.build()) {
             Events<OrderEvent> events = log.events(OrderEvent.class);
             List<String> written = EVENTS.stream().map(events::toMessage).toList();

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 class BookkeepingBenchmark {
 
     private static final int EVENT_BYTES = 300;
-    private static final String PYTHON = "src/benchmarks/clients/delays.py";
-    private static final Path NODE = Path.of("src/benchmarks/clients/delays.mjs");
+    private static final String PYTHON = "system-tests/programs/benchmarks/delays.py";
+    private static final Path NODE = Path.of("system-tests/programs/benchmarks/delays.mjs");
     private static final List<String> LANGUAGES = List.of("java", "python", "node");
 
     private final Map<String, Program> consumers = new LinkedHashMap<>();

@@ -31,8 +31,8 @@ class ClientsBenchmark {
         Files.createSymbolicLink(
                 Files.createDirectory(folder.resolve("node_modules")).resolve("replicated-log"),
                 Path.of("clients/node").toAbsolutePath());
-        Path node = Path.of("src/benchmarks/clients/burst.mjs");
-        String python = "src/benchmarks/clients/burst.py";
+        Path node = Path.of("system-tests/programs/benchmarks/burst.mjs");
+        String python = "system-tests/programs/benchmarks/burst.py";
         Map<String, List<String>> programs = new LinkedHashMap<>();
         programs.put("Python", List.of(Program.python(), "-B", python, BURST));
         programs.put(
@@ -73,8 +73,8 @@ class ClientsBenchmark {
                 say("the newest 20 entries of a %s: %.2f ms", stream, (System.nanoTime() - startNs) / 1e6 / READS);
             }
             for (String command : List.of(
-                    Program.python() + " -B src/benchmarks/clients/measure.py",
-                    "node --max-old-space-size=64 src/benchmarks/clients/measure.mjs")) {
+                    Program.python() + " -B system-tests/programs/benchmarks/measure.py",
+                    "node --max-old-space-size=64 system-tests/programs/benchmarks/measure.mjs")) {
                 String output = new Program(command.split(" "))
                         .with("PYTHONPATH", "clients/python/src")
                         .with("REPLICATEDLOG_URL", cluster.primary().url())

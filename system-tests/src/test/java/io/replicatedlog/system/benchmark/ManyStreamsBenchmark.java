@@ -5,7 +5,6 @@ import static io.replicatedlog.system.benchmark.StorageBenchmark.median;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.streams.RocksStore;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -141,7 +140,7 @@ class ManyStreamsBenchmark {
     }
 
     private long indexMb() {
-        File[] files = node.data().resolve(RocksStore.FOLDER).toFile().listFiles();
+        File[] files = node.data().resolve("stream-index").toFile().listFiles();
         return Stream.of(files).mapToLong(File::length).sum() / 1_000_000;
     }
 }

@@ -1,17 +1,14 @@
 package io.replicatedlog.system.benchmark;
 
-import io.replicatedlog.api.append.EchoResource;
+import io.replicatedlog.system.fixture.Program;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.stream.Stream;
 
-/** Copies the server of the build, and adds {@link EchoResource} to its application. */
+/** Copies the server of the build, and adds {@code EchoResource} to its application. */
 public final class ServerWithEcho {
 
     private static final Path BUILT = Path.of("target", "liberty", "wlp", "usr", "servers", "replicated-log");
@@ -24,7 +21,7 @@ public final class ServerWithEcho {
         Path server = USER_DIRECTORY.resolve("servers").resolve("replicated-log");
         try {
             copy(BUILT, server);
-            add(EchoResource.class, server.resolve("apps").resolve("replicated-log.war"));
+            addEcho(server.resolve("apps").resolve("replicated-log.war"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -41,11 +38,13 @@ public final class ServerWithEcho {
         }
     }
 
-    private static void add(Class<?> type, Path war) throws IOException {
-        String file = type.getName().replace('.', '/') + ".class";
-        try (FileSystem archive = FileSystems.newFileSystem(war);
-                InputStream bytes = type.getResourceAsStream("/" + file)) {
-            Files.copy(bytes, archive.getPath("WEB-INF", "classes", file), StandardCopyOption.REPLACE_EXISTING);
-        }
+    private static void addEcho(Path war) {
+        String script = """
+        cd target/echo && rm -rf WEB-INF && jar xf "$0" WEB-INF/classes/io
+        javac -proc:none -cp "WEB-INF/classes:$1" -d WEB-INF/classes ../../src/test/java/io/replicatedlog/api/append/EchoResource.java
+        jar uf "$0" WEB-INF/classes/io/replicatedlog/api/append/EchoResource*.class
+        """;
+        new Program("bash", "-ec", script, war.toAbsolutePath().toString(), System.getProperty("java.class.path"))
+                .output();
     }
 }

@@ -230,8 +230,7 @@ class ShippedBenchmark {
         Path built = checkout.resolve("target/replicated-log.jar");
         String given = System.getProperty("bench.otherJar");
         if (given == null && Files.notExists(built)) {
-            String build =
-                    "git archive \"$0\" | tar -x -C \"$1\" && cd \"$1\" && mvn -B -q package -pl server -am -Dmaven.test.skip";
+            String build = "git archive \"$0\" | tar -x -C \"$1\" && cd \"$1\" && mvn -B -q package -Dmaven.test.skip";
             new Program(
                             "sh",
                             "-c",

@@ -68,11 +68,11 @@ final class ExampleService implements AutoCloseable {
         db.sql(row.group(1).replace("orders", "history") + " TO service");
     }
 
-    /** Builds a copy, and runs its tests together with those in {@code src/test/programs}. */
+    /** Builds a copy, and runs its tests together with those in {@code system-tests/programs}. */
     Path build(Path folder, Path repository, String... options) throws IOException {
         Path parent = Files.createTempDirectory(folder, name);
         new Program("cp", "-r", "examples/services/" + name, parent.toString()).output();
-        if (Files.exists(Path.of("src/test/programs", name))) {
+        if (Files.exists(Path.of("system-tests/programs", name))) {
             Program.copy(name, parent);
         }
         Program maven = new Program(Stream.concat(

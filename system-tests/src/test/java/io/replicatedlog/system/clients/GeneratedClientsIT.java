@@ -64,7 +64,7 @@ class GeneratedClientsIT {
         return new Program("bash", "-ec", script)
                 .in(folder)
                 .with("ROOT", root.toString())
-                .with("CALLS", root + "/src/test/resources/generated/calls")
+                .with("CALLS", root + "/system-tests/src/test/resources/generated/calls")
                 .with("URL", url)
                 .output();
     }

@@ -39,7 +39,7 @@ class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
             STARTER,
             "clients/java/target/replicated-log-client.jar",
             "clients/postgres/target/replicated-log-postgres.jar",
-            "store/target/replicated-log-store.jar");
+            "common/target/replicated-log-common.jar");
 
     @TempDir
     private static Path folder;

@@ -28,7 +28,7 @@ class GuardsIT {
 
     private static final String FORBIDDEN =
             "this node has no log, and replicatedlog.create-log=false forbids a new one";
-    private static final Path BACKUP = Path.of("src/test/released/baf8c3c/data/full.backup");
+    private static final Path BACKUP = Path.of("system-tests/released/baf8c3c/data/full.backup");
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final Tokens tokens = new Tokens();

@@ -42,7 +42,7 @@ import org.openqa.selenium.chrome.ChromeDriver;
 class StuckConsumerIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
-    private static final String PROGRAMS = "src/test/programs/billing/";
+    private static final String PROGRAMS = "system-tests/programs/billing/";
     private static final String CHEQUE = "cheque of Main Street";
 
     private final List<AutoCloseable> started = new ArrayList<>();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveGuardsIT {
 
     private static final Path RELEASED =
-            Path.of("src/test/released/baf8c3c/data/archive").toAbsolutePath();
+            Path.of("system-tests/released/baf8c3c/data/archive").toAbsolutePath();
     private static final String FOLDER = "logs/20260301T020000Z/";
 
     /** Long enough for five calls of rclone on a busy machine. */

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.operation;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.OutsidePrograms;
@@ -46,10 +47,18 @@ class BillOfMaterialsIT {
     @Test
     void shouldKeepLicencesAndNoticesWhoseFilesHaveTheSameName() throws Exception {
         try (FileSystem jar = FileSystems.newFileSystem(Path.of("target", "replicated-log.jar"))) {
-            assertThat(Files.readString(jar.getPath("META-INF/LICENSE.md")))
-                    .contains("Bouncy Castle", "Eclipse Public License");
-            assertThat(Files.readString(jar.getPath("META-INF/NOTICE.md")))
-                    .contains("Notices for Jakarta JSON Processing", "Notices for Eclipse Parsson");
+            assertThat(jar.getPath("META-INF/licenses/bcprov-jdk18on/META-INF/LICENSE.md"))
+                    .content(UTF_8)
+                    .contains("Bouncy Castle");
+            assertThat(jar.getPath("META-INF/licenses/parsson/META-INF/LICENSE.md"))
+                    .content(UTF_8)
+                    .contains("Eclipse Public License");
+            assertThat(jar.getPath("META-INF/licenses/jakarta.json-api/META-INF/NOTICE.md"))
+                    .content(UTF_8)
+                    .contains("Notices for Jakarta JSON Processing");
+            assertThat(jar.getPath("META-INF/licenses/parsson/META-INF/NOTICE.md"))
+                    .content(UTF_8)
+                    .contains("Notices for Eclipse Parsson");
         }
     }
 

@@ -6,28 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.replicatedlog.api.read.BackupStream;
-import io.replicatedlog.identity.Epoch;
-import io.replicatedlog.identity.IdentityStore;
-import io.replicatedlog.log.InMemoryLog;
-import io.replicatedlog.log.Log;
-import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.reading.SampleShown;
+import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Command;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +37,7 @@ class ClusterScriptTest {
     private static final List<String> AS_NOBODY =
             List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "--");
 
-    private static final List<String> BUILT = List.of("target/classes", "clients/java/target", "clients/cli/target");
+    private static final List<String> BUILT = List.of("target/commands");
 
     @TempDir
     private Path directory;
@@ -71,7 +61,7 @@ class ClusterScriptTest {
         }
         Files.createDirectories(checkout.resolve("src/main"));
         write("pom.xml", "");
-        write("server/pom.xml", "");
+        write("src/pom.xml", "");
         Files.createDirectories(checkout.resolve("store/src/main"));
         Files.createDirectories(checkout.resolve("clients/java/src/main"));
         Files.createDirectories(checkout.resolve("clients/cli/src/main"));
@@ -85,7 +75,7 @@ class ClusterScriptTest {
                 exec '%s' -XX:TieredStopAtLevel=1 -cp '%s' "-Dserver=$0" %s replicated-log
                 """.formatted(
                         Path.of(System.getProperty("java.home"), "bin", "java"),
-                        Path.of("target/test-classes").toAbsolutePath(),
+                        Path.of("system-tests/target/test-classes").toAbsolutePath(),
                         FakeNode.class.getName()));
         Files.setPosixFilePermissions(server, fromString("rwxr-xr-x"));
         write("target/liberty/wlp/usr/servers/replicated-log/server.env", "");
@@ -238,10 +228,7 @@ class ClusterScriptTest {
 
     @Test
     void shouldRestoreFilesForTheOwnerOnlyAndWarnAboutRetention() throws Exception {
-        Path backup = directory.resolve("log.backup");
-        try (OutputStream out = Files.newOutputStream(backup)) {
-            backUp(out);
-        }
+        Path backup = Release.values()[0].file("data/full.backup").toAbsolutePath();
         write("target/liberty/wlp/usr/servers/replicated-log/server.env", "REPLICATEDLOG_RETENTION_MS=3600000\n");
 
         Run restore = run("restore", backup.toString());
@@ -396,17 +383,6 @@ class ClusterScriptTest {
         assertThat(failed.output())
                 .containsSubsequence(" s  Building: compiling", "a word too much", "the build failed", "build.log")
                 .doesNotContain("Re-run");
-    }
-
-    /** Writes the backup of a log from 1970. */
-    private static void backUp(OutputStream out) throws IOException {
-        UUID id = new UUID(1, 1);
-        Log log = new InMemoryLog(1_000_000);
-        SampleRecords.append(log, 1, "a");
-        IdentityStore identity = IdentityStore.inMemory(new UUID(8, 8));
-        identity.update(before -> before.following(
-                new Epoch(id, 1), Optional.empty(), Optional.of(URI.create("http://a")), Optional.empty()));
-        new BackupStream(SampleShown.of(log), identity, id, 0, 1).write(out);
     }
 
     private void makeWritableForAllUsers() throws IOException {

@@ -74,7 +74,7 @@ class JakartaClientIT {
     private static Path userDirectory() throws IOException, URISyntaxException {
         Files.createDirectories(SERVER.resolve("apps"));
         Files.copy(
-                Path.of("src/test/liberty/orders/server.xml"),
+                Path.of("system-tests/src/test/liberty/orders/server.xml"),
                 SERVER.resolve("server.xml"),
                 StandardCopyOption.REPLACE_EXISTING);
         deploy(orders(), "orders");

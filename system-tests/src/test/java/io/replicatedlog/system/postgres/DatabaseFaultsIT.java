@@ -79,7 +79,7 @@ class DatabaseFaultsIT {
         startAll();
         Program service = commands.start(new Program(
                         "/usr/bin/python3",
-                        "src/test/programs/orders/orders.py",
+                        "system-tests/programs/orders/orders.py",
                         shop.url(),
                         "" + EVENTS,
                         "" + Seeds.FIRST)

@@ -143,7 +143,7 @@ class DjangoBillingIT {
         new Program(Stream.concat(
                                 Stream.of(
                                         "/usr/bin/python3",
-                                        "src/test/programs/orders/django_shop.py",
+                                        "system-tests/programs/orders/django_shop.py",
                                         "" + port,
                                         shop.name,
                                         "" + orders,

@@ -148,7 +148,7 @@ class ErasuresReachCopiesIT {
     }
 
     private static Program client(String language, String call) {
-        String program = "src/test/programs/erasing/copies";
+        String program = "system-tests/programs/erasing/copies";
         return "node".equals(language)
                 ? new Program("node", program + ".js", call)
                 : new Program(Program.python(), "-B", program + ".py", call).with("PYTHONPATH", "clients/python/src");

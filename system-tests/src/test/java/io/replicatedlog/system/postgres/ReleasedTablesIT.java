@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The jar continues the outbox and the mirror of a release; {@code src/test/released/README.md} describes their rows. */
+/** The jar continues the outbox and the mirror of a release; {@code system-tests/released/README.md} describes their rows. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
@@ -219,7 +219,7 @@ class ReleasedTablesIT {
     private List<String> createdBy(String command) throws IOException {
         Db db = postgres.newDatabase();
         runOnce(command + " --create", db);
-        return db.sql(Files.readString(Path.of("src/test/released/tools/tables.sql")));
+        return db.sql(Files.readString(Path.of("system-tests/released/tools/tables.sql")));
     }
 
     private static Program migrationOfThePage(Path folder, Db shop, Db reports) throws IOException {

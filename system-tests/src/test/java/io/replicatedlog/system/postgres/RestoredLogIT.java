@@ -124,7 +124,8 @@ class RestoredLogIT {
             assertThat(db.sql("SELECT * FROM changes")).isEmpty();
 
             String[] misspelled = ("mirror orders ordr-* --rebuild --once --database " + db.url()).split(" ");
-            assertThat(InProcessCommand.onTerminal(node.url(), "n", misspelled).output())
+            assertThat(InProcessCommand.onTerminal(node.url(), Postgres.PASSWORD, "n", misspelled)
+                            .output())
                     .contains("would delete 6 of 6 rows", "Not confirmed");
             assertThat(db.sql("SELECT FROM orders")).hasSize(6);
         }

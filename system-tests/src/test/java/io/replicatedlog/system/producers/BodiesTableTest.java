@@ -4,13 +4,12 @@ import static io.replicatedlog.system.producers.BodiesIT.NOT_SENT;
 import static io.replicatedlog.system.producers.BodiesIT.ROUTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import io.replicatedlog.WithoutTests;
+import com.tngtech.archunit.core.domain.properties.HasAnnotations;
+import io.replicatedlog.system.fixture.ShippedWar;
 import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
-import java.lang.reflect.AnnotatedElement;
+import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -18,15 +17,12 @@ import org.junit.jupiter.api.Test;
 class BodiesTableTest {
 
     @Test
-    void shouldHaveEveryRouteWithABodyInTheTable() {
-        Stream<String> routes = new ClassFileImporter()
-                .withImportOption(new WithoutTests()).importPackages("io.replicatedlog").stream()
-                        .filter(type -> type.isAnnotatedWith(jakarta.ws.rs.Path.class) && !type.isInterface())
-                        .map(JavaClass::reflect)
-                        .flatMap(resource -> Stream.of(resource.getDeclaredMethods()))
-                        .filter(method ->
-                                Stream.of(POST.class, PUT.class, PATCH.class).anyMatch(method::isAnnotationPresent))
-                        .map(method -> "/api" + path(method.getDeclaringClass()) + path(method));
+    void shouldHaveEveryRouteWithABodyInTheTable() throws IOException {
+        Stream<String> routes = ShippedWar.classes("").stream()
+                .filter(type -> type.isAnnotatedWith(jakarta.ws.rs.Path.class) && !type.isInterface())
+                .flatMap(resource -> resource.getMethods().stream())
+                .filter(method -> Stream.of(POST.class, PUT.class, PATCH.class).anyMatch(method::isAnnotatedWith))
+                .map(method -> "/api" + path(method.getOwner()) + path(method));
 
         assertThat(routes)
                 .hasSameElementsAs(Stream.concat(
@@ -34,8 +30,9 @@ class BodiesTableTest {
                         .toList());
     }
 
-    private static String path(AnnotatedElement element) {
-        jakarta.ws.rs.Path path = element.getAnnotation(jakarta.ws.rs.Path.class);
-        return path == null ? "" : path.value();
+    private static String path(HasAnnotations<?> element) {
+        return element.tryGetAnnotationOfType(jakarta.ws.rs.Path.class)
+                .map(jakarta.ws.rs.Path::value)
+                .orElse("");
     }
 }

@@ -45,7 +45,8 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
             syslog-ng-plain  | 1 | Zoë paid "order-17" 100% a+b&c=d
             """)
     void shouldStoreACapturedRequest(String sender, int events, String start) throws IOException {
-        String request = Files.readString(Path.of("src/test/resources/producers", sender + ".http"), ISO_8859_1);
+        String request =
+                Files.readString(Path.of("system-tests/src/test/resources/producers", sender + ".http"), ISO_8859_1);
 
         String answer = RawHttp.send(
                 cluster.secondary(1),

@@ -200,7 +200,8 @@ class DeployedConsumerIT {
     }
 
     private Program service(String version) {
-        Path script = Path.of("src/test/resources/order_service.py").toAbsolutePath();
+        Path script =
+                Path.of("system-tests/src/test/resources/order_service.py").toAbsolutePath();
         return new Program("python3", script.toString(), Integer.toString(port), version).in(folder);
     }
 

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.replicatedlog.streams.IndexLimits;
-import io.replicatedlog.streams.RocksStore;
 import io.replicatedlog.system.faults.ForceFaults;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
@@ -103,12 +101,12 @@ class DiskTroubleIT {
     }
 
     private static void saveAnIndexOfStreams(LibertyNode node) {
-        String entries = IntStream.range(0, IndexLimits.DEFAULT.bufferedValues())
+        String entries = IntStream.range(0, 10_000) // as many as the index buffers
                 .mapToObj("{\"stream\":\"order-%d\",\"message\":\"placed\"}"::formatted)
                 .collect(joining(",", "{\"entries\":[", "]}"));
         assertThat(node.client().post("/api/v1/append", entries).status()).isEqualTo(200);
         await().atMost(Duration.ofSeconds(60))
-                .until(() -> Files.exists(node.data().resolve(RocksStore.FOLDER).resolve("CURRENT")));
+                .until(() -> Files.exists(node.data().resolve("stream-index").resolve("CURRENT")));
     }
 
     /** @return the file that takes the rest of the disk */

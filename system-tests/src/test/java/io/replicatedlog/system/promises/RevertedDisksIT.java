@@ -225,7 +225,7 @@ class RevertedDisksIT {
     void shouldTellEachClientOfARevertOfAllNodes() {
         assumeTrue(Files.exists(Path.of("clients/node/dist/index.js")), "needs .ci/clients");
         String python = "env PYTHONPATH=clients/python/src " + Program.python() + " -Bu ";
-        String witness = "src/test/programs/witness/witness";
+        String witness = "system-tests/programs/witness/witness";
         List<Program> followers = List.of(
                 run(command("read order-* --follow")),
                 run(python + witness + ".py follow"),

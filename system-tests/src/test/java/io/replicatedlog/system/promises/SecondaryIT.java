@@ -1,15 +1,12 @@
 package io.replicatedlog.system.promises;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Members;
-import io.replicatedlog.log.CorruptRecordException;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.log.Records;
-import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -20,9 +17,8 @@ import java.net.http.HttpRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -145,27 +141,22 @@ class SecondaryIT {
 
     /** The limit applies only to new messages: the primary accepted these entries under a higher limit. */
     @Test
-    void shouldAcceptReplicatedEntriesAboveTheLimitForNewMessages() throws CorruptRecordException {
+    void shouldAcceptReplicatedEntriesAboveTheLimitForNewMessages() {
         String large = "x".repeat(500_000);
-        Batch batch = new Batch(
-                new Epoch(new UUID(0, 1), 1),
-                0,
-                0,
-                0,
-                1,
-                0,
-                Map.of(),
-                0,
-                new UUID(0, 2),
-                URI.create("http://localhost:1"),
-                Optional.of(Members.of(List.of(URI.create("http://localhost:1"), URI.create(node.url())))),
-                1,
-                Records.parse(0, ByteBuffer.wrap(RecordFormat.encode(new Entry(0, 1, 0, "", large)))));
+        URI primary = URI.create("http://localhost:1");
+        byte[] url = primary.toString().getBytes(UTF_8);
+        byte[] members =
+                Members.of(List.of(primary, URI.create(node.url()))).text().getBytes(UTF_8);
+        ByteBuffer batch = ByteBuffer.allocate(600_000).put("RLB7".getBytes(UTF_8));
+        // The log id, epoch 1, the offsets of a log with one entry, the node id, and the first offset.
+        LongStream.of(0, 1, 1, 0, 0, 0, 1, 0, 0, 0, 2, 0).forEach(batch::putLong);
+        batch.put((byte) 0).putShort((short) url.length).putInt(members.length);
+        batch.put(url).put(members).put(RecordFormat.encode(new Entry(0, 1, 0, "", large)));
 
         Answer answer = secondary.send(secondary
                 .request(REPLICATE)
-                .header("Content-Type", Batch.MEDIA_TYPE)
-                .POST(HttpRequest.BodyPublishers.ofByteArray(batch.encode()))
+                .header("Content-Type", "application/vnd.replicated-log.batch")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(batch.array(), 0, batch.position()))
                 .build());
 
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.faults.Cuts;
 import io.replicatedlog.system.faults.FaultyLink;
@@ -62,51 +61,43 @@ class TrueAnswersIT {
      *
      * @param type of the problem; {@code null} for a success
      */
-    record Row(ProblemType type, String route, String body, String... headers) {}
+    record Row(String type, String route, String body, String... headers) {}
 
     /** {@link TrueAnswersTableTest} checks that no type of problem is missing. */
     static final List<Row> TABLE = List.of(
-            new Row(ProblemType.END_MOVED, APPEND, MESSAGE, "If-None-Match", "*"),
-            new Row(ProblemType.END_MOVED, APPEND, MESSAGE.replace("{", "{\"w\":1,"), "If-Match", "\"999999\""),
-            new Row(ProblemType.END_MOVED, "POST /api/v1/append", MESSAGE, "If-Match", "\"1\""),
-            new Row(
-                    ProblemType.END_MOVED,
-                    LINES,
-                    MESSAGE.replace("{", "{\"stream\":\"account\",\"expect\":{\"account\":null},")),
-            new Row(ProblemType.KEY_REUSED, APPEND, MESSAGE, "Idempotency-Key", "used"),
-            new Row(
-                    ProblemType.KEY_REUSED,
-                    "POST /api/v1/ingest/account",
-                    "{\"other\":1}",
-                    "Idempotency-Key",
-                    "ingested"),
-            new Row(ProblemType.KEY_FORGOTTEN, APPEND, MESSAGE, "Idempotency-Key", "old", "Idempotency-Since", "0"),
-            new Row(ProblemType.TOO_MANY_STREAMS, "POST /api/v1/streams/one-too-many", MESSAGE),
-            new Row(ProblemType.LOG_REPLACED, APPEND, MESSAGE, "Log-Id", OTHER_LOG),
-            new Row(ProblemType.LOG_REPLACED, "GET /api/v1/entries?level=linearizable", "", "Log-Id", OTHER_LOG),
-            new Row(ProblemType.LOG_REPLACED, "GET /api/v1/backup", "", "Log-Id", OTHER_LOG),
-            new Row(ProblemType.TRIMMED, "GET /api/v1/entries?level=linearizable&from=0", ""),
-            new Row(ProblemType.TRIMMED, ERASE, "{\"offset\":0}"),
-            new Row(ProblemType.NOTHING_TO_ERASE, ERASE, "{\"streams\":\"customer-17\"}"),
-            new Row(ProblemType.CANNOT_ERASE, ERASE, "{\"streams\":\"audit\"}"),
-            new Row(ProblemType.BEYOND_COMMITTED, ERASE, "{\"offset\":999999}"),
-            new Row(ProblemType.CANNOT_TRIM, TRIM, "{\"before\":" + KEYS + "}"),
-            new Row(ProblemType.BEYOND_COMMITTED, TRIM, "{\"before\":999999}"),
-            new Row(ProblemType.BEYOND_COMMITTED, "GET /api/v1/backup?from=999999", ""),
-            new Row(ProblemType.MEMBERS_UNCHANGED, "POST /api/v1/cluster/nodes", "{\"url\":\"STRANGER\"}"),
-            new Row(ProblemType.NOT_FOUND, "DELETE /api/v1/cluster/nodes?url=STRANGER", ""),
-            new Row(ProblemType.NOT_FOUND, "POST /api/v1/cluster/primary", "{\"node\":\"STRANGER\"}"),
-            new Row(ProblemType.CANNOT_LEAD, "POST /api/v1/cluster/primary", "{\"node\":\"ABSENT\"}"),
+            new Row("end-moved", APPEND, MESSAGE, "If-None-Match", "*"),
+            new Row("end-moved", APPEND, MESSAGE.replace("{", "{\"w\":1,"), "If-Match", "\"999999\""),
+            new Row("end-moved", "POST /api/v1/append", MESSAGE, "If-Match", "\"1\""),
+            new Row("end-moved", LINES, MESSAGE.replace("{", "{\"stream\":\"account\",\"expect\":{\"account\":null},")),
+            new Row("key-reused", APPEND, MESSAGE, "Idempotency-Key", "used"),
+            new Row("key-reused", "POST /api/v1/ingest/account", "{\"other\":1}", "Idempotency-Key", "ingested"),
+            new Row("key-forgotten", APPEND, MESSAGE, "Idempotency-Key", "old", "Idempotency-Since", "0"),
+            new Row("too-many-streams", "POST /api/v1/streams/one-too-many", MESSAGE),
+            new Row("log-replaced", APPEND, MESSAGE, "Log-Id", OTHER_LOG),
+            new Row("log-replaced", "GET /api/v1/entries?level=linearizable", "", "Log-Id", OTHER_LOG),
+            new Row("log-replaced", "GET /api/v1/backup", "", "Log-Id", OTHER_LOG),
+            new Row("trimmed", "GET /api/v1/entries?level=linearizable&from=0", ""),
+            new Row("trimmed", ERASE, "{\"offset\":0}"),
+            new Row("nothing-to-erase", ERASE, "{\"streams\":\"customer-17\"}"),
+            new Row("cannot-erase", ERASE, "{\"streams\":\"audit\"}"),
+            new Row("beyond-committed", ERASE, "{\"offset\":999999}"),
+            new Row("cannot-trim", TRIM, "{\"before\":" + KEYS + "}"),
+            new Row("beyond-committed", TRIM, "{\"before\":999999}"),
+            new Row("beyond-committed", "GET /api/v1/backup?from=999999", ""),
+            new Row("members-unchanged", "POST /api/v1/cluster/nodes", "{\"url\":\"STRANGER\"}"),
+            new Row("not-found", "DELETE /api/v1/cluster/nodes?url=STRANGER", ""),
+            new Row("not-found", "POST /api/v1/cluster/primary", "{\"node\":\"STRANGER\"}"),
+            new Row("cannot-lead", "POST /api/v1/cluster/primary", "{\"node\":\"ABSENT\"}"),
             new Row(null, ERASE, "{\"streams\":\"account\",\"dryRun\":true}"),
             new Row(null, TRIM, "{\"before\":0}"),
             new Row(null, "GET /api/v1/consumers", ""),
             new Row(null, "POST /api/v1/consumers/c/rewind", "{\"to\":\"end\",\"streams\":\"a\",\"dryRun\":true}"),
-            new Row(ProblemType.NO_SUCH_CONSUMER, "GET /api/v1/consumers/c", ""),
-            new Row(ProblemType.NO_SUCH_CONSUMER, "DELETE /api/v1/consumers/c", ""),
-            new Row(ProblemType.NO_SUCH_CONSUMER, "POST /api/v1/consumers/c/set-aside", "{\"offset\":1}"),
-            new Row(ProblemType.NO_SUCH_CONSUMER, "POST /api/v1/consumers/c/retry", "{}"),
-            new Row(ProblemType.NO_SUCH_CONSUMER, "POST /api/v1/consumers/c/dismiss", "{}"),
-            new Row(ProblemType.CANNOT_CHANGE_CONSUMER, "POST /api/v1/consumers/c/rewind", "{\"to\":999999}"),
+            new Row("no-such-consumer", "GET /api/v1/consumers/c", ""),
+            new Row("no-such-consumer", "DELETE /api/v1/consumers/c", ""),
+            new Row("no-such-consumer", "POST /api/v1/consumers/c/set-aside", "{\"offset\":1}"),
+            new Row("no-such-consumer", "POST /api/v1/consumers/c/retry", "{}"),
+            new Row("no-such-consumer", "POST /api/v1/consumers/c/dismiss", "{}"),
+            new Row("cannot-change-consumer", "POST /api/v1/consumers/c/rewind", "{\"to\":999999}"),
             new Row(null, "POST /api/v1/cluster/nodes", "{\"url\":\"ABSENT\"}"),
             new Row(null, "POST /api/v1/cluster/primary", "{\"node\":\"PRIMARY\"}"));
 
@@ -179,7 +170,7 @@ class TrueAnswersIT {
             ask(node, urls)
                     .forEach((row, answer) -> assertThat(outcome(row, answer))
                             .as("%s at %s: %s", row, node.url(), answer.body())
-                            .isEqualTo(row.type() == null ? "200" : row.type().uri()));
+                            .isEqualTo(row.type() == null ? "200" : "urn:replicated-log:problem:" + row.type()));
         }
     }
 
@@ -304,7 +295,7 @@ class TrueAnswersIT {
         Map<Member, FaultyLink> links = new LinkedHashMap<>();
         cluster.members.forEach(node -> links.put(node, new FaultyLink("http://127.0.0.1:" + node.port())));
         Path step = Files.writeString(folder.resolve("step"), "0");
-        Path programs = Path.of("src/test/programs/deciding").toAbsolutePath();
+        Path programs = Path.of("system-tests/programs/deciding").toAbsolutePath();
         List<Program> clients = List.of(
                 new Program(packages.python(programs + "/decide.py").toArray(String[]::new)),
                 new Program(packages.node(programs.resolve("decide.js")).toArray(String[]::new)),

@@ -3,11 +3,12 @@ package io.replicatedlog.system.promises;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.system.fixture.ApiDescription;
+import io.replicatedlog.system.fixture.ShippedWar;
+import java.io.IOException;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The table of {@link TrueAnswersIT} has each type of problem that depends on the log, and each route that changes the log. */
@@ -25,62 +26,69 @@ class TrueAnswersTableTest {
         LOG
     }
 
-    /** A new type does not compile without a row. */
-    private static Basis basis(ProblemType type) {
+    private static Basis basis(String type) {
         return switch (type) {
-            case BAD_REQUEST,
-                    INVALID_MESSAGE,
-                    INVALID_WRITE_CONCERN,
-                    INVALID_STREAM,
-                    INVALID_CONDITION,
-                    INVALID_TIMEOUT,
-                    UNAUTHORIZED,
-                    FORBIDDEN,
-                    METHOD_NOT_ALLOWED,
-                    TOO_SLOW,
-                    TOO_LARGE,
-                    UNSUPPORTED_MEDIA_TYPE,
-                    OTHER -> Basis.REQUEST;
-            case SKIPPED,
-                    TOO_MANY_WAITING,
-                    TOO_MANY_READERS,
-                    INTERNAL,
-                    OVERLOADED,
-                    STORAGE_FAILED,
-                    READ_ONLY,
-                    STOPPING,
-                    NOT_READY,
-                    PRIMARY_UNKNOWN,
-                    OUTCOME_UNKNOWN,
-                    LOG_FULL -> Basis.NODE;
-            case FOREIGN_LOG, FENCED, DIVERGED, MISMATCH, NOT_A_MEMBER, MEMBERS_CHANGED, LED, FURTHER -> Basis.PROTOCOL;
-            case END_MOVED,
-                    KEY_REUSED,
-                    KEY_FORGOTTEN,
-                    TOO_MANY_STREAMS,
-                    LOG_REPLACED,
-                    TRIMMED,
-                    NOTHING_TO_ERASE,
-                    CANNOT_ERASE,
-                    CANNOT_TRIM,
-                    BEYOND_COMMITTED,
-                    MEMBERS_UNCHANGED,
-                    CANNOT_LEAD,
-                    NO_SUCH_CONSUMER,
-                    CANNOT_CHANGE_CONSUMER,
-                    NOT_FOUND -> Basis.LOG;
+            case "bad-request",
+                    "invalid-message",
+                    "invalid-write-concern",
+                    "invalid-stream",
+                    "invalid-condition",
+                    "invalid-timeout",
+                    "unauthorized",
+                    "forbidden",
+                    "method-not-allowed",
+                    "too-slow",
+                    "too-large",
+                    "unsupported-media-type",
+                    "other" -> Basis.REQUEST;
+            case "skipped",
+                    "too-many-waiting",
+                    "too-many-readers",
+                    "internal",
+                    "overloaded",
+                    "storage-failed",
+                    "read-only",
+                    "stopping",
+                    "not-ready",
+                    "primary-unknown",
+                    "outcome-unknown",
+                    "log-full" -> Basis.NODE;
+            case "foreign-log", "fenced", "diverged", "mismatch", "not-a-member", "members-changed", "led", "further" ->
+                Basis.PROTOCOL;
+            case "end-moved",
+                    "key-reused",
+                    "key-forgotten",
+                    "too-many-streams",
+                    "log-replaced",
+                    "trimmed",
+                    "nothing-to-erase",
+                    "cannot-erase",
+                    "cannot-trim",
+                    "beyond-committed",
+                    "members-unchanged",
+                    "cannot-lead",
+                    "no-such-consumer",
+                    "cannot-change-consumer",
+                    "not-found" -> Basis.LOG;
+            default -> throw new AssertionError(type + " needs a row");
         };
     }
 
     @Test
-    void shouldHaveEachProblemThatDependsOnTheLog() {
+    void shouldHaveEachProblemThatDependsOnTheLog() throws IOException {
         assertThat(TrueAnswersIT.TABLE.stream()
                         .map(TrueAnswersIT.Row::type)
                         .filter(Objects::nonNull)
                         .collect(toSet()))
-                .isEqualTo(Stream.of(ProblemType.values())
-                        .filter(type -> basis(type) == Basis.LOG)
-                        .collect(toSet()));
+                .isEqualTo(
+                        ShippedWar.classes("http/ProblemType")
+                                .get("io.replicatedlog.http.ProblemType")
+                                .getEnumConstants()
+                                .stream()
+                                .map(type ->
+                                        type.name().toLowerCase(Locale.ROOT).replace('_', '-'))
+                                .filter(type -> basis(type) == Basis.LOG)
+                                .collect(toSet()));
     }
 
     @Test

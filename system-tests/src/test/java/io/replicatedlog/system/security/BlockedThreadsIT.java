@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.replicatedlog.http.SlowSenders;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.LogClient;
@@ -57,6 +56,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(SharedSecuredCluster.class)
 @Alone
 class BlockedThreadsIT {
+
+    private static final int MAX_SLOW_SENDERS = 1_000;
 
     /** More than twice the normal number of threads. */
     private static final int MANY = 40;
@@ -160,7 +161,7 @@ class BlockedThreadsIT {
                 Named.of("slow readers of answers to appends", () -> stallAnswers(lines)),
                 Named.of(
                         "more slow senders than the limit",
-                        () -> connect(primary, SlowSenders.MOST + MANY, post("/api/v1/append") + token() + large)),
+                        () -> connect(primary, MAX_SLOW_SENDERS + MANY, post("/api/v1/append") + token() + large)),
                 Named.of("slow senders of events", () -> stall(MANY, post("/api/v1/ingest/t") + token() + large)),
                 Named.of("slow senders without a token", () -> stall(MANY, post("/api/v1/append") + large)),
                 Named.of("slow senders to the server's own paths", () -> {

@@ -1,0 +1,25 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.replicatedlog</groupId>
+    <artifactId>replicated-log-parent</artifactId>
+    <version>0.8.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>replicated-log-common</artifactId>
+
+  <name>Replicated Log Common</name>
+  <description>The syntax of stream names, ages, erasures and PEM files, which the server and the PostgreSQL library share.</description>
+
+  <properties>
+    <source.folder>src</source.folder>
+  </properties>
+
+  <build>
+    <finalName>replicated-log-common</finalName>
+  </build>
+</project>

@@ -1,0 +1,57 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The whole product in one file: the commands with their libraries, and the server in the folder wlp. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+  <id>jar</id>
+  <formats>
+    <format>jar</format>
+  </formats>
+  <includeBaseDirectory>false</includeBaseDirectory>
+  <fileSets>
+    <fileSet>
+      <directory>${project.build.directory}/commands/io</directory>
+      <outputDirectory>io</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/minified/wlp</directory>
+      <outputDirectory>wlp</outputDirectory>
+      <useDefaultExcludes>false</useDefaultExcludes>
+    </fileSet>
+    <fileSet>
+      <directory>src/runnable</directory>
+      <outputDirectory>wlp/usr/servers/replicated-log/configDropins/overrides</outputDirectory>
+    </fileSet>
+  </fileSets>
+  <dependencySets>
+    <!-- A library's signature does not hold in another jar. -->
+    <dependencySet>
+      <outputDirectory/>
+      <useProjectArtifact>false</useProjectArtifact>
+      <excludes>
+        <exclude>io.replicatedlog:*</exclude>
+      </excludes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <excludes>
+          <exclude>**/module-info.class</exclude>
+          <exclude>META-INF/*</exclude>
+          <exclude>META-INF/versions/**</exclude>
+          <exclude>META-INF/services/java.security.Provider</exclude>
+        </excludes>
+      </unpackOptions>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>META-INF/licenses/${artifact.artifactId}</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <excludes>
+        <exclude>io.replicatedlog:*</exclude>
+      </excludes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>META-INF/LICENSE*</include>
+          <include>META-INF/NOTICE*</include>
+        </includes>
+      </unpackOptions>
+    </dependencySet>
+  </dependencySets>
+</assembly>
