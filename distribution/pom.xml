@@ -82,7 +82,16 @@
               <filesets>
                 <fileset>
                   <directory>${project.build.directory}</directory>
-                  <includes>classes/**,commands/**,minified/**,liberty/wlp/usr/servers/replicated-log/**</includes>
+                  <includes>
+                    <include>classes/**</include>
+                    <include>commands/**</include>
+                    <include>minified/**</include>
+                    <include>replicated-log.war</include>
+                    <include>replicated-log-client*.jar</include>
+                    <include>liberty/wlp/caches.zip</include>
+                    <include>liberty/wlp/usr/servers/replicated-log/*.*</include>
+                    <include>liberty/wlp/usr/servers/replicated-log/apps/**</include>
+                  </includes>
                 </fileset>
               </filesets>
             </configuration>
@@ -136,7 +145,7 @@
         <executions>
           <!-- The runtime's script cannot read server.env in a directory whose name has a space. -->
           <execution>
-            <id>paths-with-spaces</id>
+            <id>unpacked-server</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>run</goal>
@@ -144,6 +153,8 @@
             <configuration>
               <target>
                 <replace file="${project.build.directory}/liberty/wlp/bin/server" token="eval &quot;. $1&quot;" value=". &quot;$1&quot;"/>
+                <!-- ./cluster compares this time with that of the sources, but the assembly sets a fixed one. -->
+                <touch file="${project.build.directory}/liberty/wlp/usr/servers/replicated-log/apps/replicated-log.war"/>
               </target>
             </configuration>
           </execution>

@@ -74,7 +74,7 @@ pid_of() {
   pid=$(cat "$cluster/$1/pid" 2>/dev/null) || return 0
   case $(of_process args "$pid") in
     */wlp/bin/*replicated-log*) echo "$pid" ;;
-    *cluster\ up* | *cluster\ start* | *cluster\ add*) echo "$pid" ;; # started by launch; becomes the server
+    *cluster\ up* | *cluster\ start* | *cluster\ add* | *cluster\ dev*) echo "$pid" ;; # started by launch; becomes the server
     '') ! is_alive "$pid" || echo "$pid" ;; # hidden from ps: perhaps a node
   esac
 }

@@ -5,6 +5,12 @@
 export COMMAND_DIRECTORY="$PWD"
 [ -n "${REPLICATEDLOG_DATA_DIRECTORY-}" ] || unset REPLICATEDLOG_DATA_DIRECTORY
 
+# The server's script finds the version of Java beside its program, which fails if that is a wrapper, as on macOS.
+if [ -z "${JAVA_HOME-}${JRE_HOME-}" ]; then
+  JAVA_HOME=$(java -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
+  export JAVA_HOME
+fi
+
 # absolute PATH [DIRECTORY…]: prints PATH from the first DIRECTORY that has it, else from the directory of the command. Earlier
 # releases looked in these directories. URLs and paths that begin with a variable of the server stay as they are.
 absolute() (

@@ -55,7 +55,7 @@ class CiRunTest {
                 Command.succeeds("python3", "-c", "import sys; assert sys.version_info >= (3, 10)"),
                 "needs Python 3.10");
         for (String name :
-                ".ci/install .ci/lint .ci/clients .ci/containers scripts/release lab bin/mvn bin/npm bin/promtool bin/git"
+                ".ci/install .ci/lint .ci/clients .ci/containers .ci/language-server scripts/release lab bin/mvn bin/npm bin/promtool bin/git"
                         .split(" ")) {
             program(name, STUB);
         }

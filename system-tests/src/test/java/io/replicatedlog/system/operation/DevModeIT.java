@@ -1,0 +1,83 @@
+package io.replicatedlog.system.operation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.replicatedlog.Gate;
+import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LogClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Drives {@code mvn liberty:dev} as a contributor does. */
+@Alone
+@Gate
+class DevModeIT {
+
+    private static final String SERVER = "src/main/java/io/replicatedlog/api/PlatformProblem.java";
+    private static final String STORE = "store/src/main/java/io/replicatedlog/log/TrimmedException.java";
+
+    @Test
+    void shouldTestReloadRestartAndQuit(@TempDir Path folder) throws Exception {
+        int port = LibertyCluster.freePort();
+        LogClient node = new LogClient("http://127.0.0.1:" + port);
+        Supplier<String> missing = () -> node.get("/api/v1/missing").body();
+        try (DevCheckout dev = new DevCheckout(
+                folder,
+                Map.of("HTTP_PORT", Integer.toString(port)),
+                "mvn",
+                "-B",
+                "-ntp",
+                "liberty:dev",
+                "-DdebugPort=" + LibertyCluster.freePort())) {
+            dev.awaitOutput(DevCheckout.READY);
+            await().atMost(Duration.ofMinutes(1)).until(() -> "READ_WRITE".equals(node.mode()));
+            node.append("trimmed", 1);
+            assertThat(node.append("order-1", "kept", 1, 30_000).status()).isEqualTo(200);
+            assertThat(node.post("/api/v1/trim", "{\"before\":1}").status()).isEqualTo(200);
+
+            dev.type("");
+            dev.awaitOutput("Unit tests for replicated-log finished");
+            assertThat(dev.output()).containsPattern("Tests run: \\d{4}, Failures: 0, Errors: 0");
+
+            dev.save(SERVER, "No such path", "Saved once");
+            awaitReload(dev, missing, "Saved once");
+            dev.save(STORE, "super(", "super(\"Saved in the store \" + ");
+            awaitReload(dev, () -> node.get("/api/v1/entries?from=0").body(), "Saved in the store");
+
+            dev.save(SERVER, "\"Saved once", "planted \"Saved once");
+            dev.awaitOutput("source compilation had errors");
+            assertThat(dev.errors())
+                    .allMatch(line -> line.contains("PlatformProblem.java") || line.contains("had errors"));
+            assertThat(missing.get()).contains("Saved once");
+            dev.save(SERVER, "planted \"Saved once", "\"Fixed");
+            awaitReload(dev, missing, "Fixed");
+
+            dev.type("r");
+            dev.awaitOutput("The server has been restarted");
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(node.messages("order-1")).containsExactly("kept"));
+            assertThat(missing.get()).contains("Fixed");
+
+            dev.quit();
+            assertThat(node.isReady()).isFalse();
+        }
+    }
+
+    private static void awaitReload(DevCheckout dev, Supplier<String> response, String expected) throws IOException {
+        long start = System.nanoTime();
+        dev.awaitOutput(DevCheckout.RELOADED);
+        assertThat(response.get()).contains(expected);
+        System.out.printf("dev mode: \"%s\" is live after %.1f s%n", expected, (System.nanoTime() - start) / 1e9);
+        await("no second reload")
+                .during(Duration.ofSeconds(2))
+                .untilAsserted(() -> assertThat(dev.output()).containsOnlyOnce("CWWKT0017I"));
+        assertThat(dev.errors()).isEmpty();
+    }
+}
