@@ -28,85 +28,124 @@
   <rule ref="category/java/bestpractices.xml/UnusedLocalVariable"/>
   <rule ref="category/java/bestpractices.xml/UnusedPrivateField"/>
 
-  <!-- The files of release 0.2.0 are exempt, in any folder. Add no name. -->
+  <!-- The files of release 0.2.0 are exempt, by package and name, in any module. Add no name. -->
   <exclude-pattern>(?x) .*/(
-    AccessControlIT | AckRounds | AckRoundsTest | Acknowledgement | Allocations | ApiForTestsIT | Append | AppendBenchmark |
-    AppendCondition | AppendConditionTest | AppendDeadlines | AppendDeadlinesTest | AppendForwarder | AppendForwarderTest | AppendMeters |
-    AppendOptions | AppendOptionsTest | AppendPermits | AppendRequest | AppendRequestTest | AppendResource | AppendStreams | Appended |
-    Appender | AppenderEndTest | AppenderFixture | AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendingClient | Appends |
-    AppendsThroughFaultsTest | ApplicationExecutor | ArchitectureTest | Archive | ArchiveApplication | ArchiveLog | ArchiveResource |
-    Attempt | Backoff | BackoffTest | BackupCommand | BackupFile | BackupReader | BackupResource | BackupSource | BackupStream |
-    BackupTest | BadRequestProblem | Batch | BatchDelay | BatchDelayTest | BatchTest | BenchmarkIT | BillOfMaterialsIT | BitFlip |
-    BlankRecords | BodyHeap | BodyReader | BodyReaderTest | Call | CallSize | CallSizeTest | CallTest | CallTimeout | Callbacks |
-    CallbacksTest | CheckedText | Checker | CheckerTest | CleanBetweenTestsIT | ClientBenchmark | ClientIT | ClientThreads | Clock |
-    ClosedConnections | ClosedConnectionsTest | Closing | Cluster | ClusterDocuments | ClusterResource | ClusterScriptIT |
-    ClusterScriptTest | ClusterSecret | ClusterSecretTest | ClusterState | Command | CommittedOffset | CommittedOffsetTest | ComposeIT |
-    ConfigurationException | ConfigurationIT | ConfigurationPageTest | ConfiguredNamesTest | ConsoleHeaders | ConsoleIT | ContentEncoding |
-    CorruptRecordException | Damage | DamagedBackupException | DamagedFiles | DamagedRecordException | DamagedSegment | DataDirectory |
-    Delivered | DeliveredEntries | DeliveredEntriesTest | DeliveredStreamEntries | DeliveredStreamEntriesTest | DirectoryDisk |
-    DirectoryDiskTest | Disk | DiskFaults | DiskFile | DiskSpace | DiskTroubleIT | DocumentsIT | DocumentsTest | DurabilityIT |
-    DurableMarker | EchoResource | Election | ElectionMeters | ElectionResult | ElectionTest | EndMovedException | EntriesResource | Entry |
-    EntryJson | Epoch | EpochGuard | EtcdCluster | EventClient | EventConnection | EventParser | EventParserTest | EventStream |
-    EventStreamTest | EventStreams | EventsBenchmark | ExpiredEntries | ExpiredEntriesTest | FailoverBenchmark | FailoverIT | Failure |
-    FailureLatch | FailureTest | FakeMember | FakeNode | FakePeer | Fault | FaultLab | FaultLabIT | FaultSchedule | FaultyLink |
-    FaultyPlace | FaultyPlaceIT | FileErrors | FileErrorsTest | FileLimit | FileLimitTest | FileTail | Follower | Following |
-    FollowingTest | ForceFaults | ForwardBatcher | ForwardBatcherTest | ForwardingLog | FromNodes | GroupCommit | GroupCommitTest |
-    GrowthBenchmark | HandlerSubscriber | Health | Heartbeat | HeartbeatClient | HeartbeatClients | Heartbeats | HeartbeatsTest | History |
-    Holdings | HoldingsTest | HookedLog | HttpApiTest | HttpClients | HttpNode | HttpTransport | IdempotencyLinearizabilityTest |
-    IdempotencyWindow | IdempotencyWindowTest | Identity | IdentityFile | IdentityFileTest | IdentityStore | IdentityTest | InMemoryLog |
-    InMemoryLogLinearizabilityTest | InMemoryLogTest | IntactRecords | InterruptedLog | Invariants | JakartaClientIT | JavaApiTest |
-    JetStreamCluster | JsonBody | JsonBodyTest | JsonProviderTest | JvmOptionsTest | KafkaCluster | KeptName | KeyReader | KeyReaderTest |
-    KeyStores | Kind | KustomizationTest | LanguageIT | LastRelease | LastReleaseIT | LaterPart | Leadership | LeadershipHistory |
-    LeadershipHistoryTest | LeadershipTransfer | LeadershipTransferTest | Level | LibertyCluster | LibertyNode | LinearizableReads |
-    LinearizableReadsTest | Liveness | Load | LocalizedNames | LocalizedNamesTest | Log | LogClient | LogClientAppendTest |
-    LogClientBuilder | LogClientProducer | LogClientReadTest | LogClientTest | LogComparison | LogConcurrencyContract | LogContract |
-    LogEvent | LogException | LogFullException | LogInvariants | LogLinearizabilityContract | LogLines | LogModelContract | LogPages |
-    LogPosition | LogReader | LogReadiness | LogRecovery | LogReplacedException | LogStartContract | LogStream | LogStreamTest | LogWriter |
-    LonePrimaryIT | LossLimit | Machine | ManualExecutor | ManualTime | MatchedLog | Member | MemberChanges | MemberHealth |
-    MemberHealthTest | MemberNodes | Members | MembersIT | MembersTest | Membership | MembershipTest | MemoryStorageIT | MessageBatch |
-    MessageJson | MessageJsonTest | MessagesResource | Metrics | MetricsIT | MismatchException | MisspelledSettings |
-    MisspelledSettingsTest | Mutant | MutantTest | NamedStreams | NamedStreamsTest | NetworkFaults | NoSpaceErrors | NoSpaceException |
-    NoThreadTest | Node | NodeAuthentication | NodeClock | NodeConfig | NodeConfigProducer | NodeConfigReader | NodeConfigReaderTest |
-    NodeDisk | NodeFactory | NodeIds | NodeIdsTest | NodeLiveness | NodeNamespace | NodeReadiness | NodeRequest | NodeStartup |
-    NodeThreads | NodeUrl | Nodes | NotAcknowledgedException | NotConfirmedException | NotTakenOverException | Note | NoteFile |
-    NumberReader | NumberWriter | OpenApiTest | OperationTest | Operations | Operator | OrdersApplication | OrdersResource |
-    OutcomeUnknownException | PackagesTest | Page | Part | Pause | Peer | PeerClient | PeerCluster | PeerConnection | PeerConnectionIT |
-    PeerConnections | PeerCopies | PeerProcesses | PeersBenchmark | PendingAppends | PendingAppendsLinearizabilityTest |
-    PendingAppendsModelTest | PendingAppendsRaceTest | PendingAppendsTest | PendingReads | PendingReadsTest | PlainMessages |
-    PlainMessagesTest | PlatformProblem | Position | PositionTest | PreVote | PreVoteRequest | PreVoteTest | PreparedLog | PrimaryClient |
-    PrimaryEpoch | PrimaryLog | PrimaryLogEpochTest | PrimaryLogKeysTest | PrimaryLogReadTest | PrimaryLogRefillTest | PrimaryLogTest |
-    PrimaryLogTrimTest | PrintLog | Problem | ProblemDocument | ProblemMapper | ProblemMapperTest | ProblemType | ProblemTypeTest |
-    ProcessEndedError | ProcessFaults | ProcessUsage | Progress | ProgressIT | ProgressLines | ProgressLinesTest | ProgressTest |
-    Promotion | PublishedClientIT | Query | Quiet | Quorum | QuorumTest | QuorumWatch | QuorumWatchTest | RawHttp | ReactiveStreamsTest |
-    ReadIndex | ReadLevel | ReadOnlyMode | ReadOnlyModeTest | ReadParameters | ReadView | ReadableEnd | ReadableEndTest | ReadingClient |
-    ReadingIT | Reasons | Receiver | Recipe | RecordFormat | RecordFormatTest | RecordWindow | RecordedCallsTest | RecordedData | Records |
-    RecordsTest | Recovery | RecoveryReport | Refill | RefusedException | RefusingExecutor | Relay | ReleasedList | RemoteNode |
-    RenewableTls | RenewableTlsTest | ReorderBuffer | ReorderBufferTest | Repair | RepairIT | RepairSource | ReplaceMachinesIT |
-    ReplacedLogDetector | Replica | ReplicaDurabilityTest | ReplicaEpochTest | ReplicaFixture | ReplicaRefillTest | ReplicaRefusalTest |
-    ReplicaReopeningTest | ReplicaRepairTest | ReplicaTest | ReplicaTrimTest | ReplicaVoteTest | ReplicateRequest | ReplicateRequestTest |
-    ReplicateResource | ReplicatedLogApplication | ReplicatedLogException | ReplicatedLogNode | ReplicatedLogNodeTest | Replication |
-    ReplicationBean | ReplicationBlock | ReplicationInvariants | ReplicationMeters | ReplicationProgress | ReplicationProgressFailureTest |
-    ReplicationProgressTest | ReplicationRefusedException | ReplicationTest | Reply | ReplyJson | RequestBodies | RequestBodiesTest |
-    Requests | RestClientTls | RestClients | Restore | RetainedBytesTest | Retention | RetentionTest | RetentionWarning |
-    RetentionWarningTest | RetryingExecutor | RetryingExecutorTest | RetryingIT | Role | RollingUpgradeIT | Route | RouteTest | Run |
-    SampleBatch | SampleCandidate | SampleMembers | SampleNode | SampleNodes | SamplePrimary | SampleRecords | SampleReplication |
-    SampleReplicator | SampleStreams | SampleTraces | Save | SaveTest | Scheduler | ScriptedNodes | SecondaryAppends | SecondaryIT |
-    SecondaryReplicator | SecondaryReplicatorFencingTest | SecondaryReplicatorTest | Seeds | Segment | SegmentIndex | SegmentRepair |
-    SegmentScan | SegmentedLog | SegmentedLogCheckTest | SegmentedLogCrashTest | SegmentedLogDamageTest | SegmentedLogFailureTest |
-    SegmentedLogHungDiskTest | SegmentedLogIntactRecordsTest | SegmentedLogLinearizabilityTest | SegmentedLogPartialDamageTest |
-    SegmentedLogRecoveryTest | SegmentedLogRepairTest | SegmentedLogSmallDiskTest | SegmentedLogTest | SegmentedLogTrimTest |
-    SegmentedLogTrimmedDamageTest | SegmentedLogUnreadableSectorTest | Segments | SentEntries | SentEntriesTest | Serial | ServerTls |
-    ServerWithEcho | SettingsIT | SettingsTest | SharedCluster | ShortBody | Shutdown | ShutdownTest | SimulatedDisk | SimulatedFile |
-    Simulation | SimulationTest | SmallHeapTest | Soak | Stage | Start | StateGauges | StoppedNodeIT | Storage | StorageBenchmark |
-    StorageChange | StorageConfig | StorageException | StorageFailureIT | StorageTest | StoredDataTest | StreamIndex | StreamIndexTest |
-    StreamMovedException | StreamName | StreamSummary | StreamTails | StreamTailsTest | StreamsBenchmark | StreamsIT | StreamsResource |
-    Subscriptions | SystemTime | TakeOver | TakeOverHistoriesTest | TakeOverTest | TestingApiSwitch | TestingClient | TestingResource |
-    Text | ThisLog | ThreeNodesIT | Time | TlsIT | TokenGracePeriod | Tokens | TooManyReadersException | Torture | TraceCollector |
-    TracedAppends | TracedAppendsTest | Tracing | TracingIT | Transport | TrimIT | TrimResource | TrimmedException | Truncation |
-    TruncationTest | TutorialIT | UnaskedPeer | UnavailableException | UnreadParameters | UntrimmedLog | VirtualTime | Vote | VoteRequest |
-    VoteSummary | VoteSummaryTest | VoteTally | VoteTallyCombinationsTest | VoteTallyRecoveryTest | VoteTallyTest | Voters |
-    WaitingClients | WaitingReaders | WaitingReadersTest | WakeableTask | WakeableTaskTest | WatchedDisk | Window |
-    Wire | WireJson | WireJsonTest | WiringIT | WriteConcern | WriteQuorum | WriteQuorumTest | Wrk | WrongClusterIT |
-    WrongConfigurationTest | module-info | package-info
+    io/replicatedlog/( ArchitectureTest | ConfiguredNamesTest | DocumentsTest | ReplicatedLogNode | ReplicatedLogNodeTest |
+      ReplicationBean | Seeds ) |
+    io/replicatedlog/api/( ConsoleHeaders | FromNodes | NodeAuthentication | OpenApiTest | Operations | PlatformProblem | ProblemMapper |
+      ProblemMapperTest | ReplicatedLogApplication | UnreadParameters ) |
+    io/replicatedlog/api/admin/( ClusterDocuments | ClusterResource | ClusterState | MemberNodes | PrimaryClient | Promotion |
+      TrimResource ) |
+    io/replicatedlog/api/append/( AppendCondition | AppendConditionTest | AppendMeters | AppendRequest | AppendRequestTest |
+      AppendResource | Appends | EchoResource | JsonBodyTest | PlainMessages | PlainMessagesTest | SecondaryAppends ) |
+    io/replicatedlog/api/forward/( AppendForwarder | AppendForwarderTest | ForwardBatcher | ForwardBatcherTest ) |
+    io/replicatedlog/api/peer/( ReplicateRequest | ReplicateRequestTest | ReplicateResource | ReplicationBlock ) |
+    io/replicatedlog/api/read/( BackupResource | BackupStream | EntriesResource | EntryJson | EventStream | EventStreamTest |
+      EventStreams | MessagesResource | ReadParameters | StreamsResource ) |
+    io/replicatedlog/backup/( BackupCommand | BackupFile | BackupReader | BackupSource | BackupTest | DamagedBackupException | FileTail |
+      LaterPart | Part | ProgressLines | ProgressLinesTest | Restore | RetentionWarning | RetentionWarningTest | Save | SaveTest ) |
+    io/replicatedlog/checker/( Checker | CheckerTest | History ) |
+    io/replicatedlog/client/( AppendOptions | AppendOptionsTest | AppendPermits | Appended | Appender | AppenderEndTest |
+      AppenderFixture | AppenderLimitsTest | AppenderStreamsTest | AppenderTest | AppendsThroughFaultsTest | Call | CallTest |
+      CallbacksTest | Delivered | DeliveredEntries | DeliveredEntriesTest | DeliveredStreamEntries | DeliveredStreamEntriesTest |
+      EventParserTest | Follower | Following | FollowingTest | HandlerSubscriber | HttpNode | JsonProviderTest | Level | LogClient |
+      LogClientAppendTest | LogClientBuilder | LogClientReadTest | LogClientTest | LogEvent | LogException | LogReader |
+      LogReplacedException | LogStream | LogStreamTest | LogWriter | MessageBatch | MessageJsonTest | OutcomeUnknownException | Page |
+      Position | PositionTest | ReactiveStreamsTest | RefusedException | ReplyJson | RouteTest | ScriptedNodes | UnavailableException |
+      VirtualTime | WriteConcern ) |
+    io/replicatedlog/client/cdi/( ApplicationExecutor | LogClientProducer | LogReadiness ) |
+    io/replicatedlog/client/internal/events/( EventConnection | EventParser ) |
+    io/replicatedlog/client/internal/http/( HttpTransport | NodeRequest | Nodes | ProblemDocument | Reply | Route | TokenGracePeriod |
+      Transport ) |
+    io/replicatedlog/client/internal/json/( MessageJson ) |
+    io/replicatedlog/client/internal/threads/( Callbacks | ClientThreads | Serial | Stage | SystemTime | Time ) |
+    io/replicatedlog/election/( Election | ElectionMeters | ElectionTest | FakeMember | ForwardingLog | Leadership | LeadershipHistory |
+      LeadershipHistoryTest | LeadershipTransfer | LeadershipTransferTest | LinearizableReads | LinearizableReadsTest | MemberChanges |
+      Membership | MembershipTest | NotTakenOverException | PreVote | PreVoteTest | RecoveryReport | SampleCandidate | SampleMembers |
+      SampleNode | TakeOver | TakeOverHistoriesTest | TakeOverTest | VoteSummary | VoteSummaryTest | VoteTally |
+      VoteTallyCombinationsTest | VoteTallyRecoveryTest | VoteTallyTest | Voters ) |
+    io/replicatedlog/health/( NodeLiveness | NodeReadiness ) |
+    io/replicatedlog/heartbeat/( Health | Heartbeat | HeartbeatClient | HeartbeatClients | Heartbeats | HeartbeatsTest | MemberHealth |
+      MemberHealthTest | NodeIds | NodeIdsTest | Quorum | QuorumTest | QuorumWatch | QuorumWatchTest ) |
+    io/replicatedlog/http/( BadRequestProblem | BodyReader | BodyReaderTest | ClosedConnections | ClosedConnectionsTest |
+      ContentEncoding | JsonBody | Problem | ProblemType | ProblemTypeTest | Query | RequestBodies | RequestBodiesTest | Requests |
+      ShortBody | Shutdown | ShutdownTest | SmallHeapTest | WaitingClients ) |
+    io/replicatedlog/idempotency/( IdempotencyWindow | IdempotencyWindowTest | KeyReader | KeyReaderTest ) |
+    io/replicatedlog/identity/( CheckedText | Epoch | Holdings | HoldingsTest | Identity | IdentityFile | IdentityFileTest |
+      IdentityStore | IdentityTest | LogPosition | Member | Members | MembersTest | Vote ) |
+    io/replicatedlog/kube/( KustomizationTest ) |
+    io/replicatedlog/lifecycle/( NodeStartup ) |
+    io/replicatedlog/log/( CorruptRecordException | Entry | InMemoryLog | InMemoryLogLinearizabilityTest | InMemoryLogTest | Log |
+      LogConcurrencyContract | LogContract | LogFullException | LogLinearizabilityContract | LogModelContract | LogStartContract |
+      NoSpaceException | RecordFormat | RecordFormatTest | Records | RecordsTest | ReplicatedLogException | SampleRecords |
+      StorageException | StreamName | TrimmedException ) |
+    io/replicatedlog/log/disk/( DirectoryDisk | DirectoryDiskTest | Disk | DiskFile | FileErrors | FileErrorsTest | NoSpaceErrors |
+      SimulatedDisk | SimulatedFile ) |
+    io/replicatedlog/log/segments/( BlankRecords | Damage | DamagedFiles | DamagedRecordException | DamagedSegment | DiskSpace |
+      DurableMarker | FailureLatch | IntactRecords | KeptName | LocalizedNames | LocalizedNamesTest | LogRecovery | ReadView |
+      RecordWindow | Repair | RepairSource | Segment | SegmentIndex | SegmentRepair | SegmentScan | SegmentedLog | SegmentedLogCheckTest |
+      SegmentedLogCrashTest | SegmentedLogDamageTest | SegmentedLogFailureTest | SegmentedLogHungDiskTest |
+      SegmentedLogIntactRecordsTest | SegmentedLogLinearizabilityTest | SegmentedLogPartialDamageTest | SegmentedLogRecoveryTest |
+      SegmentedLogRepairTest | SegmentedLogSmallDiskTest | SegmentedLogTest | SegmentedLogTrimTest | SegmentedLogTrimmedDamageTest |
+      SegmentedLogUnreadableSectorTest | Segments | Start | Truncation | TruncationTest ) |
+    io/replicatedlog/metrics/( StateGauges ) |
+    io/replicatedlog/primary/( AckRounds | AckRoundsTest | Append | AppendDeadlines | AppendDeadlinesTest | AppendStreams | Backoff |
+      BackoffTest | BatchDelay | BatchDelayTest | ElectionResult | EndMovedException | FakePeer | GroupCommit | GroupCommitTest |
+      IdempotencyLinearizabilityTest | ManualExecutor | NoThreadTest | PendingAppends | PendingAppendsLinearizabilityTest |
+      PendingAppendsModelTest | PendingAppendsRaceTest | PendingAppendsTest | PendingReads | PendingReadsTest | PrimaryEpoch |
+      PrimaryLog | PrimaryLogEpochTest | PrimaryLogKeysTest | PrimaryLogReadTest | PrimaryLogRefillTest | PrimaryLogTest |
+      PrimaryLogTrimTest | Replication | ReplicationMeters | ReplicationProgress | ReplicationProgressFailureTest |
+      ReplicationProgressTest | ReplicationTest | SampleNodes | SamplePrimary | SampleReplication | SampleReplicator |
+      SecondaryReplicator | SecondaryReplicatorFencingTest | SecondaryReplicatorTest | StreamMovedException | StreamTails |
+      StreamTailsTest | WriteQuorum | WriteQuorumTest ) |
+    io/replicatedlog/protocol/( Acknowledgement | Batch | BatchTest | CallSize | CallSizeTest | CallTimeout | Failure | FailureTest |
+      HttpClients | MismatchException | NotAcknowledgedException | NotConfirmedException | Peer | PeerClient | PeerConnection |
+      PeerConnectionIT | PeerConnections | PositionTest | PreVoteRequest | ReadIndex | RecordedCallsTest | ReplicationRefusedException |
+      RestClients | UnaskedPeer | VoteRequest | WireJson | WireJsonTest ) |
+    io/replicatedlog/reading/( CommittedOffset | CommittedOffsetTest | LogPages | ReadLevel | ReadableEnd | ReadableEndTest |
+      ReplacedLogDetector | SentEntries | SentEntriesTest | Subscriptions | TooManyReadersException | WaitingReaders |
+      WaitingReadersTest ) |
+    io/replicatedlog/released/( HttpApiTest | JavaApiTest | OperationTest | RecordedData | ReleasedList | SettingsTest | StoredDataTest |
+      Text ) |
+    io/replicatedlog/retention/( ExpiredEntries | ExpiredEntriesTest | RetainedBytesTest | Retention | RetentionTest ) |
+    io/replicatedlog/runtime/( FileLimit | FileLimitTest | Liveness | LogLines | ReadOnlyMode | ReadOnlyModeTest | Reasons ) |
+    io/replicatedlog/secondary/( EpochGuard | HookedLog | LogComparison | MatchedLog | Refill | ReorderBuffer | ReorderBufferTest |
+      Replica | ReplicaDurabilityTest | ReplicaEpochTest | ReplicaFixture | ReplicaRefillTest | ReplicaRefusalTest |
+      ReplicaReopeningTest | ReplicaRepairTest | ReplicaTest | ReplicaTrimTest | ReplicaVoteTest | SampleBatch ) |
+    io/replicatedlog/settings/( BodyHeap | ClusterSecret | ClusterSecretTest | ConfigurationException | ConfigurationPageTest |
+      JvmOptionsTest | MisspelledSettings | MisspelledSettingsTest | NodeConfig | NodeConfigProducer | NodeConfigReader |
+      NodeConfigReaderTest | NodeUrl | Role | StorageConfig | WrongConfigurationTest ) |
+    io/replicatedlog/simulation/( AppendingClient | Archive | Attempt | Cluster | DiskFaults | Fault | FaultSchedule | InterruptedLog |
+      Invariants | Kind | LogInvariants | LossLimit | Machine | Mutant | MutantTest | NetworkFaults | Node | NodeDisk | NodeFactory |
+      Operator | ProcessEndedError | ProcessFaults | Quiet | ReadingClient | Recovery | RemoteNode | ReplicationInvariants | Run |
+      Simulation | SimulationTest | UntrimmedLog | VirtualTime | Wire ) |
+    io/replicatedlog/storage/( DataDirectory | Note | NoteFile | PeerCopies | Storage | StorageChange | StorageTest | WatchedDisk ) |
+    io/replicatedlog/streams/( NamedStreams | NamedStreamsTest | SampleStreams | StreamIndex | StreamIndexTest | StreamSummary ) |
+    io/replicatedlog/system/( PackagesTest ) |
+    io/replicatedlog/system/benchmark/( Allocations | AppendBenchmark | BenchmarkIT | ClientBenchmark | EtcdCluster | EventsBenchmark |
+      FailoverBenchmark | GrowthBenchmark | JetStreamCluster | KafkaCluster | PeerCluster | PeerProcesses | PeersBenchmark | PreparedLog |
+      ServerWithEcho | StorageBenchmark | StreamsBenchmark | ThisLog | Window | Wrk ) |
+    io/replicatedlog/system/console/( ConsoleIT ) |
+    io/replicatedlog/system/faults/( FaultLab | FaultLabIT | FaultyLink | FaultyPlace | FaultyPlaceIT | ForceFaults | NodeClock |
+      NodeDisk | NodeNamespace | Soak | Torture ) |
+    io/replicatedlog/system/fixture/( BitFlip | Closing | Command | EventClient | KeyStores | LastRelease | LibertyCluster | LibertyNode |
+      Load | LogClient | Metrics | NumberReader | NumberWriter | Pause | ProcessUsage | RawHttp | SharedCluster | Tokens ) |
+    io/replicatedlog/system/operation/( BillOfMaterialsIT | ClusterScriptIT | ClusterScriptTest | ComposeIT | ConfigurationIT |
+      DocumentsIT | FakeNode | JakartaClientIT | MetricsIT | PublishedClientIT | Recipe | ReplaceMachinesIT | SettingsIT |
+      TraceCollector | TracingIT | TutorialIT ) |
+    io/replicatedlog/system/operation/archive/( ArchiveApplication | ArchiveLog | ArchiveResource ) |
+    io/replicatedlog/system/operation/orders/( OrdersApplication | OrdersResource ) |
+    io/replicatedlog/system/promises/( ApiForTestsIT | CleanBetweenTestsIT | ClientIT | DiskTroubleIT | DurabilityIT | FailoverIT |
+      LanguageIT | LastReleaseIT | LonePrimaryIT | MembersIT | MemoryStorageIT | ProgressIT | ReadingIT | RepairIT | RetryingIT |
+      RollingUpgradeIT | SecondaryIT | StoppedNodeIT | StorageFailureIT | StreamsIT | ThreeNodesIT | TrimIT | WrongClusterIT ) |
+    io/replicatedlog/system/security/( AccessControlIT | TlsIT ) |
+    io/replicatedlog/testing/( TestingApiSwitch | TestingClient | TestingResource ) |
+    io/replicatedlog/threads/( NodeThreads | RefusingExecutor | RetryingExecutor | RetryingExecutorTest | WakeableTask |
+      WakeableTaskTest ) |
+    io/replicatedlog/time/( Clock | ManualTime | Progress | ProgressTest | Scheduler ) |
+    io/replicatedlog/tls/( RenewableTls | RenewableTlsTest | RestClientTls | ServerTls ) |
+    io/replicatedlog/tracing/( SampleTraces | TracedAppends | TracedAppendsTest | Tracing ) |
+    io/replicatedlog/wiring/( WiringIT ) |
+    module/( module-info )
     )\.java</exclude-pattern>
 </ruleset>
