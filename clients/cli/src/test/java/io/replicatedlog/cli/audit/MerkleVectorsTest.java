@@ -1,7 +1,7 @@
 package io.replicatedlog.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import jakarta.json.Json;
 import jakarta.json.JsonArray;
@@ -17,16 +17,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The public vectors of transparency-dev/merkle. They have a licence of their own, and lie beside the project. */
+/** The public vectors of transparency-dev/merkle. They have a licence of their own, so {@code -Dmerkle.vectors} names their folder. */
 @Tag("exhaustive")
 class MerkleVectorsTest {
 
-    private static final Path VECTORS = ProjectRoot.resolve("../shared/merkle-vectors");
+    private static final String VECTORS = System.getProperty("merkle.vectors", "");
 
     @Test
     void shouldGiveTheExpectedResultForEachVector() throws IOException {
-        assumeTrue(Files.isDirectory(VECTORS), "The public test vectors are absent: " + VECTORS);
-        try (Stream<Path> files = Files.walk(VECTORS.toRealPath())) {
+        assumeFalse(VECTORS.isEmpty(), "The public test vectors are absent; name their folder with -Dmerkle.vectors");
+        try (Stream<Path> files = Files.walk(ProjectRoot.resolve(VECTORS).toRealPath())) {
             assertThat(files.filter(file -> file.toString().endsWith(".json")))
                     .hasSize(196)
                     .allSatisfy(file -> {
