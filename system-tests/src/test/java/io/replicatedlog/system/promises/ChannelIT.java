@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Channels between real nodes carry the small batches, and open again after each fault. */
+/** Channels between real nodes open again after each fault. {@link ChannelTrafficIT} tests them without faults. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @Alone
 class ChannelIT {
@@ -55,13 +55,6 @@ class ChannelIT {
     void heal() {
         cluster.heal();
         awaitChannels(primary, 3);
-    }
-
-    @Test
-    void shouldSendOnlyLargeBatchesInSingleCalls() {
-        assertThat(singleCalls(primary, "x".repeat(20_000), 3)).isGreaterThanOrEqualTo(2L * APPENDS);
-        assertThat(cluster.primary().log()).contains("Replication to " + secondary.url() + " uses a channel");
-        assertThat(secondary.client().messages()).isEqualTo(primary.messages());
     }
 
     @Test
