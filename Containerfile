@@ -3,8 +3,8 @@
 #
 # BUILD has Maven and a JDK from 17 on, BASE a JRE of any release from there on, and bash. Where Podman knows no registry to look in, give
 # the images' full names. (.ci/base-image makes one that does for both.)
-ARG BUILD=maven:3.9-eclipse-temurin-17
-ARG BASE=eclipse-temurin:17-jre
+ARG BUILD=maven:3.9-eclipse-temurin-17-noble
+ARG BASE=eclipse-temurin:17-jre-noble
 
 FROM ${BUILD} AS build
 USER root

@@ -1,6 +1,6 @@
-# An image from the files of a release alone: podman build -t replicated-log .
+# An image from the files of a release alone: podman build -f Containerfile -t replicated-log .
 # It runs the program: a node, a command, or "replicated-log dev".
-ARG BASE=eclipse-temurin:17-jre
+ARG BASE=eclipse-temurin:17-jre-noble
 FROM ${BASE}
 
 USER root
