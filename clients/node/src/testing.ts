@@ -57,6 +57,9 @@ export class TestLog {
   static async start(): Promise<TestLog> {
     const { REPLICATEDLOG_TEST_URL: given, REPLICATEDLOG_JAR: jar } = process.env;
     if (given) return new TestLog(given);
+    if (process.platform === 'win32') {
+      throw new LogError('A node cannot run on Windows; run replicated-log dev in a container or in WSL, and set REPLICATEDLOG_TEST_URL');
+    }
     const program = jar ? 'java' : 'replicated-log';
     // The node ends with its standard input, so also if the tests are killed.
     const node = spawn(program, [...(jar ? ['-jar', jar] : []), 'dev', '--port', '0', '--until-eof'], { stdio: ['pipe', 'pipe', 'inherit'] });

@@ -384,3 +384,10 @@ test('the close waits until an aborted consumer has released its name', async ()
   const [{ next, owner }] = await data(log.readNewest('consumer:c', { limit: 1 }));
   assert.deepEqual([next > 0, owner], [true, undefined]);
 });
+
+test('on Windows, the fixture suggests only the remedy that works', async (t) => {
+  const { platform, env } = process;
+  t.after(() => Object.defineProperties(process, { platform: { value: platform }, env: { value: env } }));
+  Object.defineProperties(process, { platform: { value: 'win32' }, env: { value: {} } });
+  await assert.rejects(TestLog.start(), /in a container or in WSL, and set REPLICATEDLOG_TEST_URL/);
+});

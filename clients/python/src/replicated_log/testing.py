@@ -1,6 +1,7 @@
 """A real log for tests. The fixture `log` of pytest uses it; other frameworks can, too."""
 
 import os
+import platform
 import shutil
 import subprocess
 import threading
@@ -24,6 +25,10 @@ class TestLog:
         self.url = os.environ.get("REPLICATEDLOG_TEST_URL") or self._start()
 
     def _start(self) -> str:
+        if platform.system() == "Windows":
+            raise LogError(
+                "A node cannot run on Windows; run replicated-log dev in a container or in WSL, and set REPLICATEDLOG_TEST_URL"
+            )
         jar = os.environ.get("REPLICATEDLOG_JAR")
         program = ["java", "-jar", jar] if jar else ["replicated-log"]
         if shutil.which(program[0]) is None:

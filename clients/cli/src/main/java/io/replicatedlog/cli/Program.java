@@ -3,6 +3,7 @@ package io.replicatedlog.cli;
 import io.replicatedlog.backup.FileNames;
 import io.replicatedlog.cli.shell.AgeOption;
 import io.replicatedlog.cli.shell.CommandFailure;
+import io.replicatedlog.cli.shell.ExpandedPrefix;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Moments;
 import io.replicatedlog.cli.shell.Shell;
@@ -12,6 +13,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.List;
+import java.util.Optional;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -92,6 +94,14 @@ final class Program {
         try {
             if (arguments.length == 1 && arguments[0].equals("--version")) {
                 return show(shell, Main.version()); // without the time that the parser needs to start
+            }
+            Optional<String> expanded = ExpandedPrefix.find(arguments);
+            if (expanded.isPresent()) {
+                return fail(
+                        shell,
+                        MISUSED,
+                        "Java has replaced " + expanded.get()
+                                + " with file names; run the command in a directory where no file matches");
             }
             StringWriter help = new StringWriter();
             int status = parser(shell, arguments).setOut(new PrintWriter(help)).execute(arguments);

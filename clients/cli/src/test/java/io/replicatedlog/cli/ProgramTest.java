@@ -103,6 +103,25 @@ class ProgramTest {
                 .doesNotContain("LOCAL", "\"local\"");
     }
 
+    @Test
+    void shouldLoadTheCompletionAsItsHelpSays() throws Exception {
+        String line = run("completion", "--help")
+                .out()
+                .split("for bash: ")[1]
+                .lines()
+                .findFirst()
+                .orElseThrow();
+        Files.writeString(folder.resolve("completion"), run("completion").out());
+
+        Process bash = new ProcessBuilder("bash", "-c", "replicated-log() { cat $1; }; " + line + "; complete -p")
+                .directory(folder.toFile())
+                .start();
+
+        assertThat(bash.getInputStream()).asString(UTF_8).contains("-F _complete_replicated-log");
+        assertThat(line).as("Bash 3.2 sources nothing from a pipe").doesNotContain("<(");
+        assertThat(Path.of("../../docs/command-line.md")).content(UTF_8).contains(line);
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -42,6 +42,10 @@ public final class TestLog implements AutoCloseable {
     }
 
     private static TestLog launch() {
+        if (System.getProperty("os.name").startsWith("Windows")) {
+            throw new IllegalStateException(
+                    "A node cannot run on Windows; run replicated-log dev in a container or in WSL, and set REPLICATEDLOG_TEST_URL");
+        }
         List<String> command = new ArrayList<>(variable("REPLICATEDLOG_JAR")
                 .map(jar -> List.of(System.getProperty("java.home") + "/bin/java", "-jar", jar))
                 .orElse(List.of("replicated-log")));

@@ -42,7 +42,7 @@ public final class EntryProgram implements Receiver {
     /** @throws IllegalArgumentException if there is no such program, or no place for its input */
     public EntryProgram(List<String> command, Map<String, String> environment, Limits limits) {
         this.command = new ArrayList<>(command);
-        this.command.set(0, find(command.get(0), environment.getOrDefault("PATH", "/usr/bin:/bin")));
+        this.command.set(0, find(command.get(0), searchPath(environment)));
         this.environment = environment;
         this.limit = limits.time();
         this.waitOn = limits.waitOn();
@@ -60,6 +60,16 @@ public final class EntryProgram implements Receiver {
     /** Only this user can read the file. */
     private static Path newInput() throws IOException {
         return Files.createTempFile("replicated-log-input", null);
+    }
+
+    /** Windows spells the variable {@code Path}. */
+    private static String searchPath(Map<String, String> environment) {
+        String anySpelling = environment.keySet().stream()
+                .filter("PATH"::equalsIgnoreCase)
+                .findAny()
+                .map(environment::get)
+                .orElse("/usr/bin:/bin");
+        return environment.getOrDefault("PATH", anySpelling);
     }
 
     private static String find(String program, String path) {

@@ -498,6 +498,21 @@ class ReceiversTest {
                 .withMessageContaining(cause);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Path, OTHER", "PATH, Path"})
+    void shouldFindAProgramOnThePathInTheSpellingOfEachSystem(String used, String ignored) throws Exception {
+        Path script = script("#!/bin/sh\necho found >\"$1\"");
+        Path out = folder.resolve("out");
+        List<String> command = List.of(script.getFileName().toString(), out.toString());
+        Map<String, String> environment = Map.of(used, script.getParent().toString(), ignored, "/nowhere");
+
+        try (EntryProgram program = new EntryProgram(command, environment, limits(LONG))) {
+            program.handle(new Entry("a"));
+        }
+
+        assertThat(out).hasContent("found");
+    }
+
     private void run(String text, Duration limit, String message) throws Exception {
         List<String> command = List.of(
                 script("#!/bin/sh\n" + text).toString(), folder.resolve("out").toString());
