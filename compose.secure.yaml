@@ -1,5 +1,5 @@
 # Three nodes with TLS and tokens, from the files of "replicated-log init": podman-compose -f compose.secure.yaml up -d
-# It stands in place of compose.yaml. See docs/deployment.md#compose-with-tls-and-tokens
+# It stands in place of compose.yaml. See docs/operate/deployment.md#compose-with-tls-and-tokens
 
 x-node: &node
   image: ${IMAGE:-replicated-log}

@@ -1,5 +1,5 @@
 # Three like nodes: a secret in the file cluster-secret, then podman-compose up -d --build (or docker compose).
-# See docs/deployment.md; compose.tls.yaml adds TLS, compose.playground.yaml Prometheus and Grafana.
+# See docs/operate/deployment.md; compose.tls.yaml adds TLS, compose.playground.yaml Prometheus and Grafana.
 
 x-node: &node
   image: ${IMAGE:-replicated-log}
@@ -57,7 +57,7 @@ volumes:
   node2:
   node3:
 
-# Published on loopback: clients need not say who they are, unless docs/security.md is followed.
+# Published on loopback: clients need not say who they are, unless docs/operate/security.md is followed.
 services:
   node1:
     <<: *node

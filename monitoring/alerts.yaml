@@ -8,7 +8,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: "Start it again, or replace it: docs/operations.md#replace-a-node"
+          description: "Start it again, or replace it: docs/operate/membership.md#replace-a-node"
 
       # A fail-over takes some seconds. A log whose nodes are all down has no such metric: it is known by its targets, or,
       # if those are gone too, by the metric of the last day. The last line is for a Prometheus that finds no log at all.
@@ -23,14 +23,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The log has no primary: appends are refused"
-          description: "A majority of the nodes must run and reach each other; GET /api/v1/cluster of each names what is missing: docs/troubleshooting.md#messages-of-nodes"
+          description: "A majority of the nodes must run and reach each other; GET /api/v1/cluster of each names what is missing: docs/operate/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogNodeDiverged
         expr: replicatedlog_diverged == 1
         labels: {severity: critical}
         annotations:
           summary: "The log has lost committed entries, and {{ $labels.instance }} may have their last copy"
-          description: "Delete nothing on that node, and save its entries: docs/troubleshooting.md#a-diverged-node"
+          description: "Delete nothing on that node, and save its entries: docs/operate/troubleshooting.md#a-diverged-node"
 
       - alert: ReplicatedLogReadOnly
         expr: >-
@@ -40,7 +40,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The primary refuses appends"
-          description: "The quorum is lost, or its disk hangs; GET /api/v1/cluster says which: docs/troubleshooting.md#messages-of-nodes"
+          description: "The quorum is lost, or its disk hangs; GET /api/v1/cluster says which: docs/operate/troubleshooting.md#messages-of-nodes"
 
       # Two epochs are harmless: the primary of the older one has no quorum, and has not heard of the other yet. Two scrapes,
       # as a node that gives a promise and steps down may be seen in between.
@@ -58,7 +58,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The primary changed {{ $value | humanize }} times in 15 minutes"
-          description: "Look for pauses or network delays longer than the election time-out, and for nodes that restart again and again: docs/troubleshooting.md#messages-of-nodes"
+          description: "Look for pauses or network delays longer than the election time-out, and for nodes that restart again and again: docs/operate/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogSecondaryDown
         expr: replicatedlog_secondary_healthy == 0
@@ -66,7 +66,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.secondary }} answers no heartbeats"
-          description: "Appends continue while a majority is healthy. Check that node: docs/troubleshooting.md#messages-of-nodes"
+          description: "Appends continue while a majority is healthy. Check that node: docs/operate/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogOneFailureFromReadOnly
         expr: >-
@@ -77,7 +77,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The next node that fails makes the log read-only"
-          description: "Start or replace the missing node: docs/operations.md#replace-a-node"
+          description: "Start or replace the missing node: docs/operate/membership.md#replace-a-node"
 
       - alert: ReplicatedLogSecondaryFallsBehind
         expr: replicatedlog_secondary_healthy == 1 and replicatedlog_secondary_lag > 10000 and deriv(replicatedlog_secondary_lag[5m]) > 0
@@ -85,7 +85,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.secondary }} lacks {{ $value }} entries, and more each minute"
-          description: "Check its disk and its network: docs/troubleshooting.md#messages-of-nodes"
+          description: "Check its disk and its network: docs/operate/troubleshooting.md#messages-of-nodes"
 
       # The primary reads the positions from the log, so this also finds a consumer without any instance.
       - alert: ReplicatedLogConsumerFallsBehind
@@ -94,7 +94,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Consumer {{ $labels.consumer }} has not handled an entry that is {{ $value | humanizeDuration }} old"
-          description: "Run replicated-log consumers show {{ $labels.consumer }}: docs/consume.md#free-a-stuck-consumer"
+          description: "Run replicated-log consumers show {{ $labels.consumer }}: docs/develop/consumers.md#free-a-stuck-consumer"
 
       - alert: ReplicatedLogConsumerHasFailedEntries
         expr: max by (namespace, job, consumer) (replicatedlog_consumer_failed_entries) > 0
@@ -102,7 +102,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Consumer {{ $labels.consumer }} has set {{ $value }} entries aside"
-          description: "Fix the cause, then run replicated-log consumers retry {{ $labels.consumer }}: docs/consume.md#failed-entries"
+          description: "Fix the cause, then run replicated-log consumers retry {{ $labels.consumer }}: docs/develop/consumers.md#failed-entries"
 
       - alert: ReplicatedLogConsumerLostEntries
         expr: max by (namespace, job, consumer) (replicatedlog_consumer_lost) == 1
@@ -110,7 +110,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A trim may have removed entries that consumer {{ $labels.consumer }} had not handled"
-          description: "Look for them in a backup, then run replicated-log consumers dismiss {{ $labels.consumer }}: docs/consume.md#lost-entries"
+          description: "Look for them in a backup, then run replicated-log consumers dismiss {{ $labels.consumer }}: docs/develop/consumers.md#lost-entries"
 
       - alert: ReplicatedLogConsumersUnmeasured
         expr: max by (namespace, job) (replicatedlog_consumers_unmeasured) == 1
@@ -118,7 +118,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Some consumer could fall behind without an alert"
-          description: "A position is invalid, the search for unread entries is too slow, or there are more than 1,000 consumers. Run replicated-log consumers: docs/consume.md#operate"
+          description: "A position is invalid, the search for unread entries is too slow, or there are more than 1,000 consumers. Run replicated-log consumers: docs/develop/consumers.md#operate"
 
       - alert: ReplicatedLogSlowForces
         expr: >-
@@ -135,7 +135,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has repaired {{ $value }} damaged segments"
-          description: "The log is complete. Replace the disk if that happens again: docs/operations.md#replace-a-node"
+          description: "The log is complete. Replace the disk if that happens again: docs/operate/membership.md#replace-a-node"
 
       - alert: ReplicatedLogDiskFull
         expr: >
@@ -156,7 +156,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "At this rate, the disk of {{ $labels.instance }} is full within a day"
-          description: "Enlarge the disk, or archive and trim the log: docs/archive.md"
+          description: "Enlarge the disk, or archive and trim the log: docs/compliance/archives.md"
 
       # A node forgets its last backup when it restarts, so the rule looks back. A log that has never had a backup is silent.
       - alert: ReplicatedLogBackupOverdue
@@ -165,7 +165,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The last complete backup is {{ $value | humanizeDuration }} old"
-          description: "Run replicated-log backup, and check its timer: docs/archive.md"
+          description: "Run replicated-log backup, and check its timer: docs/compliance/archives.md"
 
       - alert: ReplicatedLogAppendsRefused
         expr: sum by (instance, status) (rate(replicatedlog_appends_total{status=~"429|5.."}[5m])) > 0
@@ -173,7 +173,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} answers appends with {{ $labels.status }}"
-          description: "docs/api.md#errors says what each status means"
+          description: "docs/reference/http-api.md#errors says what each status means"
 
       # Senders drop events after most refusals, so one is enough. A counter appears with its first refusal, which increase() misses.
       - alert: ReplicatedLogIngestRefused
@@ -186,7 +186,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Events were refused with {{ $labels.problem }}; their sender may have dropped them"
-          description: "The log file of the node names the path and the cause, after 'Refused events': docs/collect-events.md"
+          description: "The log file of the node names the path and the cause, after 'Refused events': docs/develop/ingest.md"
 
       # Browsers and scanners come without a token all the time. A single refusal stays in the range for less than the waiting time.
       - alert: ReplicatedLogTokensRefused
@@ -195,7 +195,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Requests keep being refused: {{ $labels.reason }}"
-          description: "Renew the client's token, or give it the role. For keys-unavailable, check the issuer's key URL: docs/security.md"
+          description: "Renew the client's token, or give it the role. For keys-unavailable, check the issuer's key URL: docs/operate/security.md"
 
       - alert: ReplicatedLogErasureStuck
         expr: replicatedlog_pending_erasures > 0 and changes(replicatedlog_erased_before_offset[10m]) == 0
@@ -203,7 +203,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} still has erased messages in its files"
-          description: "Check that its disk works, and has room for one more file: docs/personal-data.md#when-the-bytes-are-gone"
+          description: "Check that its disk works, and has room for one more file: docs/compliance/gdpr-erasure.md#when-the-bytes-are-gone"
 
       # The later parts name a primary that lacks a guard of another node. An older release has no metric for that guard.
       - alert: ReplicatedLogRulesDiffer
@@ -219,7 +219,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ or $labels.secondary $labels.instance }} has other rules than the rest of its log"
-          description: "Give every node the same guards, expiry, retention, revoked tokens and keys: docs/monitoring.md#nodes-that-disagree"
+          description: "Give every node the same guards, expiry, retention, revoked tokens and keys: docs/operate/monitoring.md#nodes-that-disagree"
 
       - alert: ReplicatedLogStreamIndexFailing
         expr: replicatedlog_stream_index_failing == 1
@@ -227,7 +227,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} cannot save or read its index of streams"
-          description: "No message is lost, but requests for streams fail, or will soon. The log file has the cause: docs/troubleshooting.md#messages-of-nodes"
+          description: "No message is lost, but requests for streams fail, or will soon. The log file has the cause: docs/operate/troubleshooting.md#messages-of-nodes"
 
       - alert: ReplicatedLogCertificateExpires
         expr: replicatedlog_certificate_remaining_seconds < 14 * 24 * 3600
@@ -235,7 +235,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The TLS certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left"
-          description: "Clients and other nodes refuse an expired certificate. Renew it: docs/security.md#tls"
+          description: "Clients and other nodes refuse an expired certificate. Renew it: docs/operate/security.md#tls"
 
       - alert: ReplicatedLogTokenExpires
         expr: min by (namespace, job, name) (replicatedlog_token_remaining_seconds)
@@ -243,7 +243,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The token of {{ $labels.name }} has {{ $value | humanizeDuration }} left"
-          description: "Give that client a new token. The alert ends a day after the last use of the old one: docs/security.md#make-a-token"
+          description: "Give that client a new token. The alert ends a day after the last use of the old one: docs/operate/security.md#make-a-token"
 
       # The unit replicated-log-verify writes the next two metrics, on the auditor's machine.
       - alert: ReplicatedLogEvidenceDiffers
@@ -251,7 +251,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The log differs from the evidence on {{ $labels.instance }}"
-          description: "journalctl -u replicated-log-verify names the entries: docs/audit.md#seal-and-verify"
+          description: "journalctl -u replicated-log-verify names the entries: docs/compliance/audit-trail.md#seal-and-verify"
 
       - alert: ReplicatedLogEvidenceNotVerified
         expr: replicatedlog_evidence_status > 1 or time() - max_over_time(replicatedlog_evidence_timestamp_seconds[14d]) > 26 * 3600
@@ -259,4 +259,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The evidence on {{ $labels.instance }} is not being verified"
-          description: "Check that machine, its timer, and journalctl -u replicated-log-verify: docs/production.md#an-auditor"
+          description: "Check that machine, its timer, and journalctl -u replicated-log-verify: docs/operate/production.md#an-auditor"

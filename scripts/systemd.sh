@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docs/production.md under systemd, for ./lab systemd: three nodes and an administrator's machine, which also makes the backups and
+# Runs docs/operate/production.md under systemd, for ./lab systemd: three nodes and an administrator's machine, which also makes the backups and
 # the evidence. The containers have a network of their own, with no link to the machine's. Needs root, Podman and debootstrap.
 #
 # Prints a line for each step; the output of the commands goes to target/systemd/steps.log.
@@ -67,7 +67,7 @@ step_boot() {
   done
   for machine in "${machines[@]}"; do
     await on "$machine" 'systemctl is-active multi-user.target'
-    on "$machine" "$(block command-line 'sudo install -m 644 replicated-log-' | sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#')"
+    on "$machine" "$(block start/command-line 'sudo install -m 644 replicated-log-' | sed '/completion/d; s# replicated-log-[^ ]*# target/replicated-log.jar#')"
   done
 }
 
@@ -84,16 +84,16 @@ leave() {
 
 step_start() {
   local node
-  on admin "$(block production 'init prod')"
+  on admin "$(block operate/production 'init prod')"
   for node in "${nodes[@]}"; do
     on admin "tar -C prod -c $node" | on "$node" 'tar -x'
     on "$node" "printf '%s\n' JVM_ARGS=-XX:TieredStopAtLevel=1 >/etc/replicated-log.env"
-    on "$node" "$(block production 'cp -rT n1' | sed "s/-rT n1/-rT $node/")"
+    on "$node" "$(block operate/production 'cp -rT n1' | sed "s/-rT n1/-rT $node/")"
   done
-  block production 'export REPLICATEDLOG_URL' | on admin 'cat >variables'
-  await on admin "$(block production 'token admin')"
+  block operate/production 'export REPLICATEDLOG_URL' | on admin 'cat >variables'
+  await on admin "$(block operate/production 'token admin')"
   await_log
-  on admin "$(block production 'token orders')"
+  on admin "$(block operate/production 'token orders')"
   on admin 'echo opened | replicated-log append audit-orders --token-file orders.token'
   on n1 '[ "$(stat -c %a /var/lib/replicated-log)" = 700 ]'
 }
@@ -110,7 +110,7 @@ step_journal() {
 step_guards() {
   local node
   for node in "${nodes[@]}"; do
-    on "$node" "$(block production 'REPLICATEDLOG_CREATE_LOG=false')"
+    on "$node" "$(block operate/production 'REPLICATEDLOG_CREATE_LOG=false')"
     await_log
   done
   await on admin '! replicated-log status | grep "other rules\|lacks guards"'
@@ -133,9 +133,9 @@ step_transfer() {
 archive=/var/lib/replicated-log-backup/archive
 
 step_backup() {
-  on admin "$(block production 'token backup')"
-  on admin "cp prod/ca.pem .; $(block production 'replicated-log-backup.timer')"
-  block archive UPLOAD_TO | on admin 'cat >>/etc/replicated-log-backup.env'
+  on admin "$(block operate/production 'token backup')"
+  on admin "cp prod/ca.pem .; $(block operate/production 'replicated-log-backup.timer')"
+  block compliance/archives UPLOAD_TO | on admin 'cat >>/etc/replicated-log-backup.env'
   on admin 'install -d -o replicated-log /var/bucket; printf "[s3]\ntype = alias\nremote = /var/bucket\n" >/etc/replicated-log-backup/rclone.conf'
   on admin 'echo ARCHIVE_KEEP=7y >>/etc/replicated-log-backup.env'
   on admin 'systemctl start replicated-log-backup; replicated-log check /var/bucket/logs/*/ | grep "for 7 years"'
@@ -148,9 +148,9 @@ step_backup() {
 evidence_status() { on admin 'sed -n "s/^replicatedlog_evidence_status //p" /var/lib/prometheus/node-exporter/replicated-log.prom'; }
 
 step_auditor() {
-  on admin "$(grep '^    replicated-log token auditor' docs/production.md)"
-  on admin "$(block production 'replicated-log-seal.timer')"
-  on admin "$(block production 'replicated-log-verify.timer')"
+  on admin "$(grep '^    replicated-log token auditor' docs/operate/production.md)"
+  on admin "$(block operate/production 'replicated-log-seal.timer')"
+  on admin "$(block operate/production 'replicated-log-verify.timer')"
   [ "$(evidence_status)" = 0 ] || fail "the first verification has no result"
   on admin 'sudo -u nobody grep "^replicatedlog_evidence_timestamp_seconds $(date +%s | cut -c 1-6)" /var/lib/prometheus/node-exporter/*.prom'
   on admin '[ "$(stat -c %a /var/lib/replicated-log-seal)" = 700 ]'
@@ -201,7 +201,7 @@ step_mistakes() {
   with_wrong JVM_ARGS=-Xmx1gb -Xmx1gb
 }
 
-# The steps of docs/backup.md#restore. While the nodes are down, a backup fails and is repeated.
+# The steps of docs/operate/backup.md#restore. While the nodes are down, a backup fails and is repeated.
 step_restore() {
   local end
   on admin 'echo late | replicated-log append audit-orders; systemctl start replicated-log-seal'
@@ -225,7 +225,7 @@ step_restore() {
 step_second() {
   local node
   for node in "${nodes[@]}"; do
-    on "$node" "$(block deployment 'replicated-log@bulk' | sed "s#^\(.*ADVERTISED_URL=https://\)n1.*#\1$node:8444#")"
+    on "$node" "$(block operate/deployment 'replicated-log@bulk' | sed "s#^\(.*ADVERTISED_URL=https://\)n1.*#\1$node:8444#")"
   done
   await on admin 'replicated-log status --url https://n2:8444'
   on admin 'echo bulky | replicated-log append order-18 -w 3 --url https://n2:8444; [ "$(replicated-log read order-18 --url https://n3:8444)" = bulky ]'

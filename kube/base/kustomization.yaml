@@ -1,4 +1,4 @@
-# Three like nodes. Overlays say how large, and where the cluster secret comes from. See docs/deployment.md
+# Three like nodes. Overlays say how large, and where the cluster secret comes from. See docs/operate/deployment.md
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 

@@ -1,4 +1,4 @@
-# The guards of docs/guards.md, for the first start. Add components/no-new-log once the log exists.
+# The guards of docs/operate/deletion-protection.md, for the first start. Add components/no-new-log once the log exists.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 

@@ -1,4 +1,4 @@
-# For a log that exists: pods whose claims are all empty found no new log. See docs/guards.md#no-new-log
+# For a log that exists: pods whose claims are all empty found no new log. See docs/operate/deletion-protection.md#no-new-log
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 

@@ -1,4 +1,4 @@
-// The rights of the token, by the rules of docs/access.md. The page uses them to offer only what the node will accept.
+// The rights of the token, by the rules of docs/operate/access-control.md. The page uses them to offer only what the node will accept.
 
 /** The streams of consumers. */
 export const OF_CONSUMER = /^(consumer|failed):/;

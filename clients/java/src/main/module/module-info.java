@@ -1,4 +1,4 @@
-/** The Java client of the Replicated Log. Page: {@code docs/java-client.md}. */
+/** The Java client of the Replicated Log. Page: {@code docs/develop/java-client.md}. */
 module io.replicatedlog.client {
     requires java.logging;
     requires java.net.http;

@@ -1,6 +1,7 @@
 package io.replicatedlog;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,20 +24,15 @@ class DocumentsTest {
 
     private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(#[^)]*)?\\)");
     private static final Pattern REFERENCE =
-            Pattern.compile("(?<!META-INF/)\\b(docs/[a-z-]+\\.md|[A-Z]+\\.md)(#[a-z-]+)?");
+            Pattern.compile("(?<!META-INF/)\\b(docs/[a-z0-9/-]+\\.md|(?:kube/)?[A-Z]+\\.md)(#[a-z0-9-]+)?");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
 
+    /** Build output, the state of tools, and recordings of old releases. */
+    private static final Pattern NOT_SOURCE = Pattern.compile(
+            "(.*/)?(target|build|dist|node_modules|venv|__pycache__|\\.(?!ci$|mvn$)[^/]+)|system-tests/released/[^/]+");
+
     static Stream<Path> pages() throws IOException {
-        return files(
-                ".md",
-                "docs",
-                "kube",
-                "README.md",
-                "CONTRIBUTING.md",
-                "CHANGELOG.md",
-                "SECURITY.md",
-                "examples/services/README.md",
-                "examples/shop/README.md");
+        return sources().filter(DocumentsTest::isPage);
     }
 
     @ParameterizedTest
@@ -52,29 +48,7 @@ class DocumentsTest {
 
     @Test
     void shouldReferToWhatExists() throws IOException {
-        Stream<Path> others = Stream.concat(
-                files(
-                        "",
-                        "src/main",
-                        "store/src",
-                        "src/test/java",
-                        "system-tests/src",
-                        "test-fixtures/src",
-                        "store-tests/src",
-                        "common/src",
-                        "clients/java/src",
-                        "monitoring",
-                        "kube",
-                        "scripts"),
-                Stream.of(
-                                "cluster",
-                                "lab",
-                                "compose.yaml",
-                                "compose.tls.yaml",
-                                "compose.secure.yaml",
-                                "pom.xml",
-                                "src/pom.xml")
-                        .map(Path::of));
+        Stream<Path> others = sources().filter(file -> !isPage(file));
 
         assertThat(others)
                 .allSatisfy(file -> assertThat(REFERENCE.matcher(text(file)).results())
@@ -97,16 +71,27 @@ class DocumentsTest {
                 .collect(toSet());
     }
 
-    private static Stream<Path> files(String suffix, String... places) throws IOException {
+    private static boolean isPage(Path file) {
+        return file.toString().endsWith(".md");
+    }
+
+    private static Stream<Path> sources() throws IOException {
         List<Path> files = new ArrayList<>();
-        for (String place : places) {
-            try (Stream<Path> found = Files.walk(Path.of(place))) {
-                found.filter(file ->
-                                Files.isRegularFile(file) && file.toString().endsWith(suffix))
-                        .forEach(files::add);
+        collect(Path.of(""), files);
+        return files.stream();
+    }
+
+    private static void collect(Path folder, List<Path> files) throws IOException {
+        try (var children = Files.newDirectoryStream(folder)) {
+            for (Path child : children) {
+                if (Files.isRegularFile(child) && Files.isReadable(child)) {
+                    files.add(child);
+                } else if (Files.isDirectory(child, NOFOLLOW_LINKS)
+                        && !NOT_SOURCE.matcher(child.toString()).matches()) {
+                    collect(child, files);
+                }
             }
         }
-        return files.stream();
     }
 
     private static String text(Path file) {

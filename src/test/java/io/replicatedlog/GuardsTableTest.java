@@ -100,7 +100,7 @@ class GuardsTableTest {
                     List.of("ClusterScriptTest#shouldWipeOnlyTheLogWhereOtherFilesLieBesideIt", NONE, NONE)));
 
     private static String list() throws IOException {
-        return Files.readString(Path.of("docs/guards.md"))
+        return Files.readString(Path.of("docs/operate/deletion-protection.md"))
                 .split("## Everything that deletes or overwrites")[1]
                 .split("\n## ")[0];
     }
@@ -119,7 +119,7 @@ class GuardsTableTest {
     @Test
     void shouldListEachSettingWhoseDescriptionSpeaksOfALoss() throws IOException {
         List<String> settings = Pattern.compile("(?m)^\\| `([\\w.-]+)` .*(delet|eras|trim|\\blos[et])")
-                .matcher(Files.readString(Path.of("docs/configuration.md")))
+                .matcher(Files.readString(Path.of("docs/reference/configuration.md")))
                 .results()
                 .map(row -> row.group(1))
                 .filter(name -> !HARMLESS_SETTINGS.contains(name))

@@ -20,16 +20,16 @@ class ManualTest {
 
     /** The tests that run a page's examples in place of {@code DocumentsIT}. */
     private static final Map<String, String> RUN_BY = Map.of(
-            "access.md", "SecureManualIT",
-            "command-line.md", "OnlyTheJarIT",
-            "first-service.md", "FirstServiceIT",
-            "production.md", "SecureManualIT",
-            "security.md", "SecureManualIT",
-            "tutorial.md", "TutorialIT");
+            "operate/access-control.md", "SecureManualIT",
+            "start/command-line.md", "OnlyTheJarIT",
+            "start/first-service.md", "FirstServiceIT",
+            "operate/production.md", "SecureManualIT",
+            "operate/security.md", "SecureManualIT",
+            "start/tutorial.md", "TutorialIT");
 
     static List<String> pages() throws IOException {
-        try (var files = Files.list(Path.of("docs"))) {
-            return files.map(file -> file.getFileName().toString())
+        try (var files = Files.walk(Path.of("docs"))) {
+            return files.map(file -> Path.of("docs").relativize(file).toString())
                     .filter(name -> name.endsWith(".md") && !name.equals("README.md"))
                     .toList();
         }
@@ -64,7 +64,7 @@ class ManualTest {
     @ValueSource(
             strings = {"python/shipping.py", "python/test_shipping.py", "node/shipping.js", "node/shipping.test.js"})
     void shouldShowTheExamplesAsTheyAre(String file) throws IOException {
-        assertThat(text("docs/first-service.md")).contains("\n" + text("examples/shipping/" + file) + "```");
+        assertThat(text("docs/start/first-service.md")).contains("\n" + text("examples/shipping/" + file) + "```");
     }
 
     @Test
@@ -80,7 +80,7 @@ class ManualTest {
                 .first()
                 .isEqualTo("## " + version);
         assertThat(text("Containerfile")).contains("image.version=\"" + version + "\"");
-        assertThat(text("docs/first-service.md"))
+        assertThat(text("docs/start/first-service.md"))
                 .contains(
                         "<version>" + version + "</version>",
                         "replicated-log-" + version + ".jar",
@@ -92,9 +92,9 @@ class ManualTest {
         assertThat(text("clients/node/package.json")).contains("\"version\": \"" + version + "\"");
         assertThat(text("clients/python/pyproject.toml"))
                 .contains("version = \"" + version.replace("-SNAPSHOT", ".dev0") + "\"");
-        assertThat(List.of(text("README.md"), text("docs/command-line.md"), text("docs/upgrade.md")))
+        assertThat(List.of(text("README.md"), text("docs/start/command-line.md"), text("docs/operate/upgrade.md")))
                 .allMatch(page -> page.contains("replicated-log-" + version + ".jar"));
-        assertThat(text("docs/upgrade.md")).contains("replicated-log " + version);
+        assertThat(text("docs/operate/upgrade.md")).contains("replicated-log " + version);
     }
 
     private static String text(String file) throws IOException {

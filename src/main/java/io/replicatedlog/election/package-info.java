@@ -5,6 +5,6 @@
  *
  * <p>Start with {@link io.replicatedlog.election.ElectionRules}, which has the rules in the order of the Raft paper.
  * {@link io.replicatedlog.election.Leadership} runs them, and is the entry point for other packages.
- * Page: {@code docs/architecture.md}.
+ * Page: {@code docs/internals/architecture.md}.
  */
 package io.replicatedlog.election;

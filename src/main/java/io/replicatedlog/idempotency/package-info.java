@@ -3,6 +3,6 @@
  * and fail-overs. {@link io.replicatedlog.idempotency.IdempotencyWindow} has those of the last entries, and
  * {@link io.replicatedlog.idempotency.KeyReader} reads them from the log.
  *
- * <p>Page: {@code docs/api.md}.
+ * <p>Page: {@code docs/reference/http-api.md}.
  */
 package io.replicatedlog.idempotency;

@@ -75,7 +75,7 @@ public class NodeStartup {
         }
         if (config.access().tls() && !NodeUrl.isHttps(config.url())) {
             LOG.warning("Other nodes call this one without TLS, at " + config.url()
-                    + ": finish the move, see docs/security.md#move-a-running-log-to-tls");
+                    + ": finish the move, see docs/operate/security.md#move-a-running-log-to-tls");
         }
         int nodes = config.members().size();
         if (nodes > 0 && nodes % 2 == 0) {

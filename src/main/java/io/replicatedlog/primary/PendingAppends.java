@@ -213,7 +213,7 @@ public final class PendingAppends {
      * The commit rule: everything below the committed offset is held by a majority, and by every log that a later primary
      * may start with. In an established epoch, an entry on a majority meets both conditions: the log of each of these nodes
      * matches the primary's up to where the epoch started, and every later primary has the log of one of them, which is
-     * ahead of every log without the entry (see {@code docs/architecture.md}). So an established epoch commits at once what
+     * ahead of every log without the entry (see {@code docs/internals/architecture.md}). So an established epoch commits at once what
      * it started with, and needs no entry of its own for that.
      *
      * <p>The committed offset never splits an append, because a later primary truncates an incomplete one: all its entries

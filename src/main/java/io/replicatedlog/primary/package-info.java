@@ -5,6 +5,6 @@
  * {@link io.replicatedlog.primary.SecondaryReplicator} for each secondary sends them. The append waits in
  * {@link io.replicatedlog.primary.PendingAppends} until enough nodes hold its entries.
  *
- * <p>Page: {@code docs/architecture.md}.
+ * <p>Page: {@code docs/internals/architecture.md}.
  */
 package io.replicatedlog.primary;

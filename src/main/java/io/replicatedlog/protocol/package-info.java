@@ -2,6 +2,6 @@
  * The protocol between nodes: requests, answers and refusals, their codecs, and the clients that send them. The
  * decisions are made in other packages.
  *
- * <p>Start with {@link io.replicatedlog.protocol.Batch}. Page: {@code docs/architecture.md}.
+ * <p>Start with {@link io.replicatedlog.protocol.Batch}. Page: {@code docs/internals/architecture.md}.
  */
 package io.replicatedlog.protocol;

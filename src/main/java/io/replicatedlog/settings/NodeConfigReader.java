@@ -22,7 +22,7 @@ import java.util.logging.Logger;
 
 /**
  * Reads and validates the configuration. Every invalid value is a {@link ConfigurationException}; a value that the node
- * replaces is logged. {@code docs/configuration.md} describes names and defaults.
+ * replaces is logged. {@code docs/reference/configuration.md} describes names and defaults.
  */
 public final class NodeConfigReader {
 

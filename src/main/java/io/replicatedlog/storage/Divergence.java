@@ -11,7 +11,7 @@ import java.util.logging.Logger;
 public final class Divergence {
     /** The next step for an operator. */
     public static final String REMEDY =
-            "Keep this node's data directory, which may have their last copy, and follow \"A diverged node\" in docs/troubleshooting.md";
+            "Keep this node's data directory, which may have their last copy, and follow \"A diverged node\" in docs/operate/troubleshooting.md";
 
     private static final Logger LOG = Logger.getLogger(Divergence.class.getName());
 

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.logging.Logger;
 
 /**
- * Owns all threads of a node; {@code docs/architecture.md} lists them. As an executor and scheduler it uses managed
+ * Owns all threads of a node; {@code docs/internals/architecture.md} lists them. As an executor and scheduler it uses managed
  * threads, which get their context once, and not for each task. No task is refused: each one starts as soon as a thread is free. A node that stops ignores new tasks, so
  * callers need no handling for that. A scheduled task that throws is logged; a repeated task runs again at its next
  * time. Each pool, the server's too, grows while its threads are blocked: {@link ElasticPool}. Thread-safe.

@@ -18,7 +18,7 @@ class ProblemTypeTest {
     @EnumSource(mode = Mode.EXCLUDE, names = "OTHER")
     void shouldBeListedWithItsStatus(ProblemType type) throws IOException {
         String name = type.name().toLowerCase(Locale.ROOT).replace('_', '-');
-        List<String> page = Files.readAllLines(Path.of("docs", "api.md"));
+        List<String> page = Files.readAllLines(Path.of("docs/reference/http-api.md"));
 
         assertThat(page)
                 .filteredOn(line -> line.matches("\\| \\d.*")

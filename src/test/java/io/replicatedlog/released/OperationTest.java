@@ -150,7 +150,7 @@ class OperationTest {
     @Test
     void shouldStillDescribeEveryMetricWithItsLabels() {
         Set<String> metrics = new TreeSet<>();
-        METRIC.matcher(Text.of(Path.of("docs/monitoring.md"))).results().forEach(metric -> {
+        METRIC.matcher(Text.of(Path.of("docs/operate/monitoring.md"))).results().forEach(metric -> {
             metrics.add(metric.group(1));
             found(LABEL, metric.group(2)).forEach(label -> metrics.add(metric.group(1) + " by " + label));
         });

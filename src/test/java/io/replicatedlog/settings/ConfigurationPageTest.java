@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code docs/configuration.md} has every setting of a node, with the defaults and limits of the code. */
+/** {@code docs/reference/configuration.md} has every setting of a node, with the defaults and limits of the code. */
 class ConfigurationPageTest {
 
     private static final long HEAP_BYTES = 512 << 20;
@@ -28,7 +28,7 @@ class ConfigurationPageTest {
     record Row(String name, Optional<String> byDefault, String allowed) {}
 
     static Stream<Row> rows() throws IOException {
-        return ROW.matcher(Files.readString(Path.of("docs/configuration.md")))
+        return ROW.matcher(Files.readString(Path.of("docs/reference/configuration.md")))
                 .results()
                 .map(row -> new Row(row.group(1), Optional.ofNullable(row.group(2)), row.group(3)));
     }
@@ -37,7 +37,7 @@ class ConfigurationPageTest {
     void shouldHaveEverySettingThatANodeReads() throws IOException {
         NodeConfigReader reader = reader(Map.of());
         reader.read();
-        String page = Files.readString(Path.of("docs/configuration.md"));
+        String page = Files.readString(Path.of("docs/reference/configuration.md"));
 
         assertThat(reader.names())
                 .filteredOn(name -> !name.equals("replicatedlog.tls") && !name.equals("replicatedlog.telemetry"))

@@ -119,7 +119,7 @@ final class FaultSchedule {
         run.time.after(firstMs + secondMs, processes::restartPrimary);
     }
 
-    /** Moves a clock, back only if no node can forget an epoch: see the limits in {@code docs/guarantees.md}. */
+    /** Moves a clock, back only if no node can forget an epoch: see the limits in {@code docs/concepts/guarantees.md}. */
     private void jumpClock() {
         long byMs = run.random.nextBoolean() ? HOUR_MS : 24 * HOUR_MS;
         boolean isBack = run.kind == Kind.FILE && run.random.nextBoolean();

@@ -39,7 +39,7 @@ final class LossLimit {
     /**
      * Returns whether an older copy has replaced the disk of a node that has not copied the missing entries yet. No
      * other process may end then, because it may be the last one that knows about the missing entries: see the
-     * limits in {@code docs/guarantees.md}.
+     * limits in {@code docs/concepts/guarantees.md}.
      */
     boolean isAnyRolledBack() {
         return cluster.nodes.stream().anyMatch(node -> node.disk.isRolledBack());

@@ -35,7 +35,7 @@ public final class RevertedDirectory {
         }
         if (DivergenceFile.read(disk).isPresent()) {
             throw new IOException(
-                    "This node has diverged, and no refill removes its committed entries. Follow \"A diverged node\" in docs/troubleshooting.md");
+                    "This node has diverged, and no refill removes its committed entries. Follow \"A diverged node\" in docs/operate/troubleshooting.md");
         }
         if (identity.currentEpoch().isEmpty() && identity.committed() > 0) {
             throw new IOException(

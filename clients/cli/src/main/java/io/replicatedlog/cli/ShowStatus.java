@@ -72,7 +72,7 @@ final class ShowStatus implements Callable<Integer> {
             throw new CommandFailure(
                     "The log has lost committed entries, as after a revert of disks. Their last copy may be on "
                             + String.join(", ", states.diverged())
-                            + ". Delete nothing there, and follow \"A diverged node\" in docs/troubleshooting.md");
+                            + ". Delete nothing there, and follow \"A diverged node\" in docs/operate/troubleshooting.md");
         }
         obstacle(calls, best).ifPresent(cause -> {
             throw new CommandFailure("The log accepts no appends: " + cause);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Makes the manual's reference from the help of the commands. {@code -Dreference.rewrite} writes the page. */
 class CommandReferenceTest {
 
-    private static final Path PAGE = Path.of("../../docs/commands.md");
+    private static final Path PAGE = Path.of("../../docs/reference/commands.md");
     private static final List<String> CONNECTION = List.of("--url", "--token-file", "--cacert", "--timeout");
 
     private static final String HEAD = """
@@ -24,7 +24,7 @@ class CommandReferenceTest {
 
             <!-- CommandReferenceTest makes this page from the commands. Change their help, and run it with -Dreference.rewrite. -->
 
-            This page has every argument and option, as `replicated-log COMMAND --help` shows them. [Command line](command-line.md) has examples and exit statuses.
+            This page has every argument and option, as `replicated-log COMMAND --help` shows them. [Command line](../start/command-line.md) has examples and exit statuses.
             """;
 
     @Test
@@ -61,7 +61,7 @@ class CommandReferenceTest {
                         command.parent().parent() == null ? "##" : "###",
                         Sandbox.name(command),
                         markdown(command.usageMessage().description()),
-                        callsNodes ? " Takes [the options to reach the nodes](command-line.md#reach-the-nodes)." : "",
+                        callsNodes ? " Takes [the options to reach the nodes](../start/command-line.md#reach-the-nodes)." : "",
                         rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + rows);
     }
 

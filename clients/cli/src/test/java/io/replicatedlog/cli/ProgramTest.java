@@ -119,7 +119,7 @@ class ProgramTest {
 
         assertThat(bash.getInputStream()).asString(UTF_8).contains("-F _complete_replicated-log");
         assertThat(line).as("Bash 3.2 sources nothing from a pipe").doesNotContain("<(");
-        assertThat(Path.of("../../docs/command-line.md")).content(UTF_8).contains(line);
+        assertThat(Path.of("../../docs/start/command-line.md")).content(UTF_8).contains(line);
     }
 
     @ParameterizedTest

@@ -21,6 +21,6 @@
  * export. Appends, retries and subscriptions stay in this package, without being public: they create its exceptions and read its
  * options, and those constructors and methods must not become public.
  *
- * <p>Start with {@link io.replicatedlog.client.LogClient}. Page: {@code docs/java-client.md}.
+ * <p>Start with {@link io.replicatedlog.client.LogClient}. Page: {@code docs/develop/java-client.md}.
  */
 package io.replicatedlog.client;

@@ -63,7 +63,7 @@ final class ExampleService implements AutoCloseable {
     /** Runs the first grant in a row of the manual's table. */
     void grantAsFor(String who) throws IOException {
         Matcher row = Pattern.compile(Pattern.quote("| " + who + " | `") + "(GRANT.*?)`")
-                .matcher(Files.readString(Path.of("docs/postgres-operations.md")));
+                .matcher(Files.readString(Path.of("docs/operate/outbox-and-mirror.md")));
         assertThat(row.find()).as(who).isTrue();
         db.sql(row.group(1).replace("orders", "history") + " TO service");
     }

@@ -211,7 +211,7 @@ class PackagedClientsIT {
 
     /** A program that consumes must still run when its time is over. */
     @ParameterizedTest
-    @ValueSource(strings = {"python-client", "node-client", "clients", "audit", "events", "consume", "../README"})
+    @ValueSource(strings = {"develop/python-client", "develop/node-client", "develop/python-and-node", "compliance/audit-trail", "develop/event-sourcing", "develop/consumers", "../README"})
     void shouldRunTheProgramsOfAPage(String page) throws IOException {
         pay(0, 1);
         var blocks = Pattern.compile("(?s)```(python|js)\\n(.*?)```")
@@ -226,7 +226,7 @@ class PackagedClientsIT {
                     .with("REPLICATEDLOG_URL", urls)
                     .with("REPLICATEDLOG_CACERT", cluster.stores.directory() + "/authority.pem")
                     .with("REPLICATEDLOG_TOKEN", cluster.tokens.named("reader", "log-admin"))
-                    .output(page.matches("consume|.*README") ? 124 : 0);
+                    .output(page.matches("develop/consumers|.*README") ? 124 : 0);
             assertThat(output).doesNotContain("Error");
             if (page.endsWith("README")) {
                 assertThat(output).contains("order-17 {'type': 'paid'}");

@@ -29,7 +29,7 @@ final class ReleaseRepository {
                 }
             }
         }
-        String recipe = Files.readString(Path.of("docs/java-frameworks.md"))
+        String recipe = Files.readString(Path.of("docs/develop/java-frameworks.md"))
                 .split("```sh\n")[1]
                 .split("```")[0];
         new Program("bash", "-ec", recipe)

@@ -82,7 +82,7 @@ class ArchiveGuardsIT {
 
     @Test
     void shouldLeaveNoVersionInALockedBucketAfterAllThreeCommands() throws IOException {
-        List<String> manual = Files.readAllLines(Path.of("docs/archive.md")).stream()
+        List<String> manual = Files.readAllLines(Path.of("docs/compliance/archives.md")).stream()
                 .filter(line -> line.matches(" +rclone .* s3:" + FOLDER + "( +#.*)?"))
                 .toList();
         assertThat(manual).hasSize(3);

@@ -159,7 +159,7 @@ class ClusterScriptIT {
         Path data =
                 Files.createDirectories(elsewhere.resolve("data/stream-index")).getParent();
         Files.writeString(Files.createDirectories(FILES.resolve("node1")).resolve("data-directory"), data.toString());
-        String table = Files.readString(Path.of("docs/architecture.md"))
+        String table = Files.readString(Path.of("docs/internals/architecture.md"))
                 .replaceAll("(?s).*in the data directory \\| content|\n\n.*", "");
         List<String> names = table.lines()
                 .filter(row -> row.startsWith("| `"))

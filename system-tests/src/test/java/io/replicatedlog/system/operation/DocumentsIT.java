@@ -64,23 +64,23 @@ class DocumentsIT {
 
     @ParameterizedTest
     @CsvSource({
-        "api, 13",
-        "archive, 2",
-        "audit, 5",
-        "backup, 2",
-        "collect-events, 3",
-        "concepts, 1",
-        "consume, 3",
-        "events, 5",
-        "evidence, 1",
-        "find, 3",
-        "guarantees, 1",
-        "monitoring, 1",
-        "operations, 1",
-        "personal-data, 3",
-        "positions, 1",
-        "postgres, 5",
-        "upgrade, 1"
+        "reference/http-api, 13",
+        "compliance/archives, 2",
+        "compliance/audit-trail, 5",
+        "operate/backup, 2",
+        "develop/ingest, 3",
+        "concepts/overview, 1",
+        "develop/consumers, 3",
+        "develop/event-sourcing, 5",
+        "compliance/evidence, 1",
+        "develop/search-and-export, 3",
+        "concepts/guarantees, 1",
+        "operate/monitoring, 1",
+        "operate/membership, 1",
+        "compliance/gdpr-erasure, 3",
+        "develop/http-consumers, 1",
+        "develop/postgresql, 5",
+        "operate/upgrade, 1"
     })
     void shouldGiveTheDocumentedOutput(String page, int count) throws Exception {
         List<String> urls = cluster.nodes().stream().map(LibertyNode::url).toList();
@@ -92,7 +92,7 @@ class DocumentsIT {
         Path examples = Files.createSymbolicLink(
                 elsewhere.resolve("examples"), Path.of("examples").toAbsolutePath());
         Path bin = Program.installJar(elsewhere);
-        try (Postgres postgres = "postgres".equals(page) ? new Postgres() : null) {
+        try (Postgres postgres = "develop/postgresql".equals(page) ? new Postgres() : null) {
             Map<String, String> databases = postgres == null
                     ? Map.of()
                     : Map.of(
@@ -178,7 +178,7 @@ class DocumentsIT {
     }
 
     private String run(String program, String... arguments) throws Exception {
-        return program("docs/java-client.md", program, arguments).output();
+        return program("docs/develop/java-client.md", program, arguments).output();
     }
 
     /** A Java program of a page, which uses the nodes of this cluster. */

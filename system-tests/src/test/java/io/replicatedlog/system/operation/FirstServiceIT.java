@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @OutsidePrograms
 class FirstServiceIT {
 
-    private static final Path PAGE = Path.of("docs/first-service.md");
+    private static final Path PAGE = Path.of("docs/start/first-service.md");
     private static final Pattern FILE = Pattern.compile("(?m)^`(?:\\S*/)?([\\w.]+)`.*:\n\n```\\w+\n(?s:(.*?))```");
     private static final Path TARGET = Path.of("target").toAbsolutePath();
 

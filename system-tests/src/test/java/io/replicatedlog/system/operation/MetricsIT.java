@@ -110,7 +110,7 @@ class MetricsIT {
                 "monitoring/alerts.yaml",
                 "monitoring/grafana/dashboards/replicated-log.json",
                 "src/main/webapp/console/charts.js",
-                "docs/monitoring.md"
+                "docs/operate/monitoring.md"
             })
     void shouldExportEveryMetricThatFilesReferTo(String file) throws IOException {
         Set<String> names = new TreeSet<>();
@@ -130,7 +130,7 @@ class MetricsIT {
 
     @Test
     void shouldDocumentEveryMetric() throws IOException {
-        String page = Files.readString(Path.of("docs/monitoring.md"));
+        String page = Files.readString(Path.of("docs/operate/monitoring.md"));
 
         assertThat(metrics.names())
                 .filteredOn(name -> name.startsWith("replicatedlog_"))

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An operator who has only {@code replicated-log.jar}, and is not root, follows {@code docs/command-line.md}. */
+/** An operator who has only {@code replicated-log.jar}, and is not root, follows {@code docs/start/command-line.md}. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @Alone
 class OnlyTheJarIT {
@@ -39,7 +39,7 @@ class OnlyTheJarIT {
     private static final int PORT = 18_790;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Path JAR = Path.of("target/replicated-log.jar");
-    private static final Path MANUAL = Path.of("docs/command-line.md");
+    private static final Path MANUAL = Path.of("docs/start/command-line.md");
     private static final Path UNIT = Path.of("systemd/replicated-log.service");
     private static final Pattern LAUNCHER = Pattern.compile("<<'END'\n(.*?)END\n", Pattern.DOTALL);
     private static final boolean IS_ROOT = System.getProperty("user.name").equals("root");
@@ -114,13 +114,13 @@ class OnlyTheJarIT {
         runRestoredLog();
     }
 
-    /** Follows {@code docs/audit.md} as a reader who can reach only a secondary, for the orders of this log. */
+    /** Follows {@code docs/compliance/audit-trail.md} as a reader who can reach only a secondary, for the orders of this log. */
     private void audit() throws Exception {
         cook(new Recipe("replicated-log status | awk '$2 == \"secondary\" {url = $1} END {print url}' >secondary", ""));
         String url = Files.readString(folder.resolve("secondary")).strip();
         assertThat(url).startsWith("https://");
         String auditor = "export REPLICATEDLOG_TOKEN_FILE=reader-token REPLICATEDLOG_URL=" + url + "\n";
-        List<Recipe> page = Recipe.of(Path.of("docs/audit.md"));
+        List<Recipe> page = Recipe.of(Path.of("docs/compliance/audit-trail.md"));
         for (Recipe recipe : page.subList(1, 3)) { // from the first seal to a receipt
             cook(new Recipe(
                     auditor + recipe.script().replace("audit-*", "order-*"),
@@ -172,7 +172,7 @@ class OnlyTheJarIT {
     @Test
     void shouldRunTheFirstExampleOfTheSettings() throws Exception {
         install();
-        String example = Files.readAllLines(Path.of("docs/configuration.md")).stream()
+        String example = Files.readAllLines(Path.of("docs/reference/configuration.md")).stream()
                 .filter(line -> line.startsWith("    "))
                 .findFirst()
                 .orElseThrow()

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The block for nginx of {@code docs/security.md}, in front of a node of {@code init}. The other two nodes are down. */
+/** The block for nginx of {@code docs/operate/security.md}, in front of a node of {@code init}. The other two nodes are down. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Alone
 @OutsidePrograms
@@ -145,7 +145,7 @@ class ProxyInFrontIT {
     }
 
     private Program nginx() throws IOException {
-        Matcher block = Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/security.md")));
+        Matcher block = Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/operate/security.md")));
         assertThat(block.find()).isTrue();
         String onLoopback = block.group(1)
                 .replace("listen 443", "listen 127.0.0.1:" + proxyPort)

@@ -36,7 +36,7 @@ class RecipeTest {
 
     @Test
     void shouldNoticeAnOrderThatIsBilledTwice() throws IOException {
-        Recipe recipe = Recipe.of(Path.of("docs/consume.md")).get(0);
+        Recipe recipe = Recipe.of(Path.of("docs/develop/consumers.md")).get(0);
         assertThat(recipe.output()).contains("billing order-17: placed\n", "billing order-18");
         String repeated = recipe.output().replace("billing order-18", "billing order-17: placed\nbilling order-18");
 

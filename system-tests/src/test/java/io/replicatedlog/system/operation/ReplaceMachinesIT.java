@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Replaces every machine of a cluster with the commands of {@code docs/operations.md}, while a client appends. */
+/** Replaces every machine of a cluster with the commands of {@code docs/operate/membership.md}, while a client appends. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 @Alone
 class ReplaceMachinesIT {
@@ -72,7 +72,7 @@ class ReplaceMachinesIT {
     }
 
     private static String commands() throws Exception {
-        Matcher found = COMMANDS.matcher(Files.readString(Path.of("docs/operations.md")));
+        Matcher found = COMMANDS.matcher(Files.readString(Path.of("docs/operate/membership.md")));
         assertThat(found.find()).as("the page has the commands").isTrue();
         return found.group(1);
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the start of {@code docs/security.md} with the jar, and then the other pages that need TLS and tokens. */
+/** Follows the start of {@code docs/operate/security.md} with the jar, and then the other pages that need TLS and tokens. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @Alone
 class SecureManualIT {
@@ -40,7 +40,7 @@ class SecureManualIT {
 
     @Test
     void shouldKeepServicesApart() throws Exception {
-        List<Recipe> manual = Recipe.of(Path.of("docs/security.md"));
+        List<Recipe> manual = Recipe.of(Path.of("docs/operate/security.md"));
         assertThat(manual).hasSize(5);
         String exports = manual.get(0)
                 .script()
@@ -52,7 +52,7 @@ class SecureManualIT {
             cook(onOwnPorts(exports + recipe.script()), onOwnPorts(recipe.output()));
         }
 
-        List<Recipe> access = Recipe.of(Path.of("docs/access.md"));
+        List<Recipe> access = Recipe.of(Path.of("docs/operate/access-control.md"));
         assertThat(access).hasSize(2);
         for (Recipe recipe : access) {
             cook(onOwnPorts(exports + recipe.script()), recipe.output());
@@ -68,7 +68,7 @@ class SecureManualIT {
 
     /** The machines of that page do not exist, so its commands use the running nodes after the first step. */
     private void goToProduction(String exports) throws Exception {
-        List<Recipe> page = Recipe.of(Path.of("docs/production.md"));
+        List<Recipe> page = Recipe.of(Path.of("docs/operate/production.md"));
         assertThat(page).hasSize(4);
         cook("mkdir other; cd other\n" + page.get(0).script(), page.get(0).output());
         for (Recipe recipe : page.subList(1, page.size())) {

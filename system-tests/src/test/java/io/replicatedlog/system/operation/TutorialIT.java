@@ -54,7 +54,7 @@ class TutorialIT {
 
     @Test
     void shouldGiveTheDocumentedResultsOfTheTutorial() throws Exception {
-        List<Recipe> steps = Recipe.of(Path.of("docs/tutorial.md"));
+        List<Recipe> steps = Recipe.of(Path.of("docs/start/tutorial.md"));
         for (Recipe step : steps) {
             // It fails while a node is stopped, as in some steps.
             String script = here(step.script()).replace("./cluster status", "{ ./cluster status || true; }");

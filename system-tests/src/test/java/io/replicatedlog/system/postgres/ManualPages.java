@@ -13,14 +13,14 @@ final class ManualPages {
 
     /** The first block of code in a language. */
     static String block(String language) throws IOException {
-        return Files.readString(Path.of("docs/postgres.md"))
+        return Files.readString(Path.of("docs/develop/postgresql.md"))
                 .split("```" + language + "\n")[1]
                 .split("```")[0];
     }
 
     /** The lines of the page on upgrades that migrate the tables. */
     static List<String> migrations() throws IOException {
-        return Files.readAllLines(Path.of("docs/upgrade.md")).stream()
+        return Files.readAllLines(Path.of("docs/operate/upgrade.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.startsWith("replicated-log ") && line.contains("--print-migration"))
                 .toList();
@@ -28,7 +28,7 @@ final class ManualPages {
 
     /** The grants in a row of the table of roles, for a role. */
     static String grants(String who, String role) throws IOException {
-        String row = Files.readAllLines(Path.of("docs/postgres-operations.md")).stream()
+        String row = Files.readAllLines(Path.of("docs/operate/outbox-and-mirror.md")).stream()
                 .filter(line -> line.startsWith("| " + who + " |"))
                 .findFirst()
                 .orElseThrow();

@@ -141,7 +141,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
                         Path.of("target/system-tests/bodies-files").toAbsolutePath())
                 .directory()
                 .resolve("authority.pem");
-        other.configure(Files.readAllLines(Path.of("docs/collect-events.md")).stream()
+        other.configure(Files.readAllLines(Path.of("docs/develop/ingest.md")).stream()
                 .filter(line -> line.startsWith("OTEL_"))
                 .map(line -> line.replace(
                                 "https://n1:8443", cluster.secondary(1).url())

@@ -326,7 +326,7 @@ class ProducersIT {
 
     /** The block of the manual that has this text, for this cluster. The first node of the manual is a secondary. */
     private static String configuration(String text) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("docs/collect-events.md")))
+        return BLOCK.matcher(Files.readString(Path.of("docs/develop/ingest.md")))
                 .results()
                 .map(block -> block.group(2))
                 .filter(block -> block.contains(text))

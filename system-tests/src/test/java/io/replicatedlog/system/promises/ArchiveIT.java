@@ -114,7 +114,7 @@ class ArchiveIT {
             rclone(bucket, "backend versioning s3:logs Enabled".split(" "));
             rclone(bucket, "copy", "archive", "s3:logs/20260301T020000Z");
             rclone(bucket, "copy", "archive", "s3:logs/20260301T020000Z0");
-            List<String> manual = Files.readAllLines(Path.of("docs/archive.md")).stream()
+            List<String> manual = Files.readAllLines(Path.of("docs/compliance/archives.md")).stream()
                     .filter(line ->
                             line.matches(" *rclone .* s3:logs/20260301T020000Z/( +#.*)?") && !line.contains("copy"))
                     .map(line -> line.replaceAll("^ *rclone | +#.*", ""))

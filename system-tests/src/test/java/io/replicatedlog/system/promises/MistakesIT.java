@@ -38,7 +38,7 @@ class MistakesIT {
     private SecuredCluster cluster;
 
     private static Map<String, String> ofThePage(String... names) throws IOException {
-        String page = Files.readString(Path.of("docs/production.md"));
+        String page = Files.readString(Path.of("docs/operate/production.md"));
         Map<String, String> settings = new LinkedHashMap<>();
         for (String name : names) {
             settings.put(

@@ -148,7 +148,7 @@ class ProxyBetweenNodesIT {
     /** The settings that the manual gives for a proxy, with a shorter time for the old process. */
     private static String fromManual(String proxy) throws IOException {
         Matcher block = Pattern.compile("```" + proxy + "\n([^`]+)```")
-                .matcher(Files.readString(Path.of("docs/deployment.md")));
+                .matcher(Files.readString(Path.of("docs/operate/deployment.md")));
         assertThat(block.find()).as("the manual has settings for %s", proxy).isTrue();
         return block.group(1).replace("30s", "2s");
     }

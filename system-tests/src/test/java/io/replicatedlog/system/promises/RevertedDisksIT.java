@@ -290,7 +290,7 @@ class RevertedDisksIT {
         b.node().stop();
         assertThat(command("reverted " + b.node().data() + " --refill").output(1))
                 .contains("has diverged");
-        String steps = Files.readString(Path.of("docs/troubleshooting.md"))
+        String steps = Files.readString(Path.of("docs/operate/troubleshooting.md"))
                 .split("## A diverged node")[1]
                 .split("\n## ")[0]
                 .lines()

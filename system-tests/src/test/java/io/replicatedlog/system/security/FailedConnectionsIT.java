@@ -74,7 +74,7 @@ class FailedConnectionsIT {
     }
 
     static List<Row> table() throws IOException {
-        List<Row> rows = Files.readString(Path.of("docs/troubleshooting.md"))
+        List<Row> rows = Files.readString(Path.of("docs/operate/troubleshooting.md"))
                 .replaceAll("(?s).*## Failed connections\n.*?---\\|\n(.*?)\n\n.*", "$1")
                 .replace("`", "")
                 .lines()

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The steps of {@code docs/security.md#move-a-running-log-to-tls}, with two nodes; then the last member moves again. */
+/** The steps of {@code docs/operate/security.md#move-a-running-log-to-tls}, with two nodes; then the last member moves again. */
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 @Alone
 class MoveToTlsIT {

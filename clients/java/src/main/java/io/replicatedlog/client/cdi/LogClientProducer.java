@@ -22,7 +22,7 @@ import org.eclipse.microprofile.config.Config;
  * }</pre>
  *
  * <p>The settings come from MicroProfile Config. {@code replicatedlog.client.nodes} is required: the URLs of the nodes,
- * separated by commas. {@code docs/java-frameworks.md} lists the others.
+ * separated by commas. {@code docs/develop/java-frameworks.md} lists the others.
  *
  * <p>An application that needs other settings produces its own client, which replaces this one:
  *

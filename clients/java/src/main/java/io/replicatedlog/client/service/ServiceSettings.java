@@ -126,7 +126,7 @@ public final class ServiceSettings {
             if (own.matcher(name).lookingAt() && !known.contains(plain(name))) {
                 throw new IllegalArgumentException(
                         name + " has no effect: it is misspelled, or belongs to a missing listener, outbox or mirror."
-                                + " docs/java-frameworks.md lists the settings");
+                                + " docs/develop/java-frameworks.md lists the settings");
             }
         }
     }

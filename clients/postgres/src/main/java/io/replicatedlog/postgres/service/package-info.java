@@ -1,2 +1,2 @@
-/** Runs the outbox and the mirror inside a service, on its pool. Page: {@code docs/java-frameworks.md}. */
+/** Runs the outbox and the mirror inside a service, on its pool. Page: {@code docs/develop/java-frameworks.md}. */
 package io.replicatedlog.postgres.service;
