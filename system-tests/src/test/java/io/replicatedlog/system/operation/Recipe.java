@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.ProcessFamily;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ import java.util.stream.Stream;
  * A command of a page, and its documented output.
  *
  * @param script for bash
- * @param output {@code …} matches any text within its line; a line that is only {@code …} matches any lines, or none
+ * @param output {@code …} matches any text within its line; a line that is only {@code …} matches any lines, or none.
+ *     {@link VaryingValues} match any value of their kind
  */
 record Recipe(String script, String output) {
 
@@ -54,7 +56,22 @@ record Recipe(String script, String output) {
     void cook(ProcessBuilder bash) throws IOException, InterruptedException {
         bash.command("bash", "-euo", "pipefail", "-c", script);
         // On a slow machine, ./cluster says what it waits for. That line can follow an answer without a line end.
-        output(bash, printed -> assertMatches(printed.replaceAll("(?m)(^|(?<=}))Waiting: .*\n", "")));
+        output(bash, printed -> {
+            save(bash.environment().getOrDefault("SCRIPT", script), printed);
+            assertMatches(printed.replaceAll("(?m)(^|(?<=}))Waiting: .*\n", ""));
+        });
+    }
+
+    /** Keeps the real output, to paste into the page. Tests that wrap a page's commands pass them as {@code SCRIPT}. */
+    private void save(String commands, String printed) {
+        try {
+            Path folder = Files.createDirectories(Path.of("target", "recipes"));
+            Files.writeString(
+                    folder.resolve(Integer.toHexString((commands + output).hashCode()) + ".txt"),
+                    "```sh\n" + commands.stripTrailing() + "\n```\n\n```text\n" + printed.stripTrailing() + "\n```\n");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Runs a program that must succeed, and returns its output. A failure kills all processes that the program has started. */
@@ -93,6 +110,6 @@ record Recipe(String script, String output) {
     private static String pattern(String line) {
         return "…".equals(line)
                 ? "(?s:.*\n)?"
-                : Stream.of(line.split("…", -1)).map(Pattern::quote).collect(joining("[^\\n]*", "", "[ \\t\\r]*\n"));
+                : Stream.of(line.split("…", -1)).map(VaryingValues::pattern).collect(joining("[^\\n]*", "", "[ \\t\\r]*\n"));
     }
 }
