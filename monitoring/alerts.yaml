@@ -102,7 +102,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Consumer {{ $labels.consumer }} has set {{ $value }} entries aside"
-          description: "Fix the cause, then run replicated-log consumers retry {{ $labels.consumer }}: docs/develop/consumers.md#failed-entries"
+          description: "Fix the cause, then run replicated-log consumers retry {{ $labels.consumer }}: docs/develop/consumers.md#dead-letters"
 
       - alert: ReplicatedLogConsumerLostEntries
         expr: max by (namespace, job, consumer) (replicatedlog_consumer_lost) == 1

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TutorialIT {
 
     private static final int PORT = 18_920;
-    private static final int STEPS = 12;
+    private static final int STEPS = 22;
     private static final Pattern SESSION = Pattern.compile("```console\n(.*?)```", Pattern.DOTALL);
 
     /** The working directory, in place of the checkout. */
@@ -56,9 +56,7 @@ class TutorialIT {
     void shouldGiveTheDocumentedResultsOfTheTutorial() throws Exception {
         List<Recipe> steps = Recipe.of(Path.of("docs/start/tutorial.md"));
         for (Recipe step : steps) {
-            // It fails while a node is stopped, as in some steps.
-            String script = here(step.script()).replace("./cluster status", "{ ./cluster status || true; }");
-            new Recipe(script, here(step.output())).cook(bash());
+            new Recipe(here(step.script()), here(step.output())).cook(bash());
         }
         assertThat(steps).hasSize(STEPS);
     }
@@ -71,8 +69,7 @@ class TutorialIT {
         for (String step : session.group(1).split("(?m)^\\$ ")) {
             if (!step.isEmpty()) {
                 String[] typed = step.split("\n", 2);
-                String output = typed[1].replaceAll("\"timestamp\":\\d+|process \\d+", "…");
-                new Recipe(here(typed[0]), here(output)).cook(bash());
+                new Recipe(here(typed[0]), here(typed[1])).cook(bash());
             }
         }
     }
