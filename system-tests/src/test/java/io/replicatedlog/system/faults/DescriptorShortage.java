@@ -1,7 +1,5 @@
 package io.replicatedlog.system.faults;
 
-import static org.awaitility.Awaitility.await;
-
 import io.replicatedlog.system.fixture.Closing;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -37,7 +35,10 @@ public final class DescriptorShortage implements AutoCloseable {
             for (int i = 0; i < 5 * SPARE; i++) {
                 idle.add(new Socket(url.getHost(), url.getPort()));
             }
-            await("no descriptor is free").until(() -> openFiles(node) >= lowered);
+            Command.run(
+                    "prlimit",
+                    "--pid=" + pid,
+                    "--nofile=3:"); // otherwise each file that the node closes would end the shortage
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -56,6 +56,9 @@ class FileDescriptorsIT {
                         Pause.ofMs(300);
                     }
                 }
+                await("a new connection is accepted")
+                        .until(() ->
+                                Command.succeeds("curl", "-sfm5", member.node().url() + "/health/ready"));
                 writer = cluster.awaitPrimary().admin();
                 assertThat(member.node().log()).doesNotContain("Storage has failed", "Node stops");
             }
