@@ -313,6 +313,21 @@
           <!-- The package of the longest, the simulation, comes early. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>
+        <executions>
+          <!-- No build runs this execution, but Enter in dev mode prefers it to the default one. -->
+          <execution>
+            <id>fast-tests-of-dev-mode</id>
+            <phase>none</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <excludes>
+                <exclude>**/simulation/*, **/released/*, **/*SimulationTest, **/*ModelTest, io/replicatedlog/*Test, **/*$*</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -139,12 +139,13 @@
           <forkCount>${client.forks}</forkCount>
         </configuration>
       </plugin>
-      <!-- After the compilation, for the jar of sources. -->
+      <!-- After the compilation, for the jar of sources. An IDE that saw the descriptor would put the tests into the module. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
         <executions>
           <execution>
+            <?m2e ignore?>
             <phase>prepare-package</phase>
             <goals>
               <goal>add-source</goal>
