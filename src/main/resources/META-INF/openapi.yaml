@@ -4,14 +4,16 @@ openapi: 3.1.0
 info:
   title: Replicated Log
   version: "1"
-  description: The same ordered list of messages on every node; one of them, the primary, decides the order.
+  description: An ordered log of messages, replicated to every node. One node, the primary, decides the order.
 tags:
   - name: Log
     description: Append and read
   - name: Streams
-    description: Entries that carry the name of a stream, and one order over all of them
+    description: Named groups of entries that share the log's total order
   - name: Consumers
-    description: What each consumer has handled and is stuck on, and the changes of operators. Any node forwards these calls to the primary
+    description: >-
+      Check consumer lag and failures, manage dead letters, and replay entries. Any node forwards these requests to the
+      primary
   - name: Cluster
     description: The nodes, their roles and their health
 security:
@@ -25,10 +27,10 @@ paths:
       operationId: append
       summary: Append messages
       description: >-
-        Appends a message at the end of the log and answers once w nodes hold it; or several messages, at consecutive
-        offsets, all of them or none. As application/x-ndjson each line is a message: a JSON string, or an object with
-        "message" or "data"; w and timeoutMs are in the query then. Every node takes appends: one that does not lead forwards them to
-        the primary, or redirects with redirect=true (with curl: --location).
+        Appends a message and responds once w nodes have stored it. Several messages are stored atomically, at consecutive
+        offsets. With application/x-ndjson, send a JSON string or an object with "message" or "data" on each line, and pass w
+        and timeoutMs in the query. You can call any node. A secondary forwards your request to the primary, or redirects you
+        if you pass redirect=true (use curl --location).
       parameters:
         - $ref: "#/components/parameters/w"
         - $ref: "#/components/parameters/timeoutMs"
@@ -39,8 +41,8 @@ paths:
         - name: If-Match
           in: header
           description: >-
-            The end offset that the log must have, in quotes, such as an ETag of this API has it; otherwise nothing is stored
-            (412). A weak tag, which some proxies make of it, counts as well
+            The end offset you expect, in quotes, as in a read's ETag. If the log ends elsewhere, nothing is stored (412).
+            Weak ETags, which some proxies produce, also work
           schema: { type: string }
           example: '"42"'
         - $ref: "#/components/parameters/Log-Last-Entry"
@@ -89,11 +91,11 @@ paths:
     post:
       tags: [Log]
       operationId: appendMany
-      summary: Make independent appends in one request
+      summary: Batch independent appends
       description: >-
-        Each line, or each value of an array, is the JSON of one append, with the optional members key, since, expectEnd and logId in place of the headers
-        Idempotency-Key, Idempotency-Since, If-Match and Log-Id. The appends are applied in order; at most 1,000, with 10,000
-        messages in all. A malformed request stores nothing.
+        Send one append per line or array element. The optional fields key, since, expectEnd and logId replace the headers
+        Idempotency-Key, Idempotency-Since, If-Match and Log-Id. Appends are applied in order, and a request is limited to
+        1,000 appends and 10,000 messages. A malformed request stores nothing.
       parameters:
         - $ref: "#/components/parameters/Log-Last-Entry"
       requestBody:
@@ -114,8 +116,8 @@ paths:
       responses:
         "200":
           description: >-
-            For each append, as an array or as lines like the request: its answer, or a problem document. After a problem with the status 429, 503 or 507, the
-            later appends are not attempted, and have the problem skipped
+            One result or problem document per append, in the request's format. After a 429, 503 or 507, the remaining
+            appends are not attempted, and get the problem type skipped
           headers:
             Log-Id: { $ref: "#/components/headers/logId" }
           content:
@@ -139,12 +141,12 @@ paths:
     post:
       tags: [Streams]
       operationId: ingest
-      summary: Store events as programs send them
+      summary: Ingest events from other programs
       description: >-
-        The whole body is data, up to 16 MiB. JSON gives an entry for each value, and an array is split by one level. Other text
-        gives one entry, unless it is nothing but JSON objects. A CloudEvent is stored in its structured form. A body that
-        will never be accepted gets 422, and any failure that may pass gets 503. Only a request with WebHook-Request-Origin gets 415.
-        With headers=NAME,NAME in the query, these request headers are stored beside each event.
+        Stores the whole body, up to 16 MiB, as data. Each JSON value, or element of a top-level array, becomes an entry.
+        Other text becomes one entry, unless it consists only of JSON objects. CloudEvents are stored in structured form. You
+        get 422 for a body that will never be accepted, 503 for a transient failure, and 415 only if you send
+        WebHook-Request-Origin. To store request headers with each event, add headers=NAME,NAME to the query.
       # "headers" is not listed: a Java client that OpenAPI Generator makes with a parameter of this name does not compile.
       parameters:
         - $ref: "#/components/parameters/stream"
@@ -184,7 +186,7 @@ paths:
     head:
       tags: [Streams]
       operationId: checkIngest
-      summary: Check the name of a stream and the token before sending events
+      summary: Check a stream name and token before sending events
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/split"
@@ -202,7 +204,7 @@ paths:
     options:
       tags: [Streams]
       operationId: allowWebhook
-      summary: Consent to a webhook of CloudEvents
+      summary: Validate a CloudEvents webhook
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/split"
@@ -233,10 +235,10 @@ paths:
     post:
       tags: [Streams]
       operationId: exportLogs
-      summary: Store the log records of OpenTelemetry
+      summary: Ingest OpenTelemetry logs
       description: >-
-        OTLP/HTTP, up to 16 MiB. Each log record becomes an entry of JSON, with its resource and scope. An oversized record is
-        rejected alone, or shortened with invalid=keep.
+        Accepts OTLP/HTTP, up to 16 MiB. Each log record becomes a JSON entry, with its resource and scope. An oversized
+        record is rejected individually, or truncated if you pass invalid=keep.
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/invalid"
@@ -277,8 +279,8 @@ paths:
       operationId: readMessages
       summary: Read messages
       description: >-
-        Every message that this node holds at the moment of the call, in order, from the start of the log on; with from or
-        limit a page of them, and the offset of the next one. Below the start 410. Every node answers.
+        Returns all messages currently on the node you call, in order. With from or limit, you get one page and the next
+        offset. Reading below the log's start returns 410.
       parameters:
         - $ref: "#/components/parameters/messagesFrom"
         - $ref: "#/components/parameters/messagesLimit"
@@ -337,10 +339,10 @@ paths:
       operationId: readEntries
       summary: Read entries
       description: >-
-        Entries from an offset on: a page as JSON; with Accept: application/x-ndjson one entry a line, streamed up to
-        the current end; with Accept: text/event-stream server-sent events that continue as the log grows, until the client's
-        token expires. With waitMs the answer waits for an entry (long poll). Every node answers. With level=linearizable the page, or the lines, go at
-        least as far as what was committed when the read came in; a node that cannot be sure of that refuses (503).
+        Returns a JSON page of entries from any node. Add waitMs for long polling. Accept application/x-ndjson to stream one
+        entry per line up to the current end, or text/event-stream to subscribe to server-sent events until your token
+        expires. With level=linearizable, a JSON or NDJSON read sees everything committed before your request arrived, or
+        fails with 503 if the node cannot guarantee that.
       parameters:
         - $ref: "#/components/parameters/entriesFrom"
         - $ref: "#/components/parameters/entriesLimit"
@@ -489,7 +491,7 @@ paths:
       tags: [Log]
       operationId: readEntry
       summary: Read one entry
-      description: The entry at an offset; on the primary with the number of nodes that hold it.
+      description: Returns the entry at an offset. The primary also reports how many nodes have stored it.
       parameters:
         - name: offset
           in: path
@@ -521,20 +523,20 @@ paths:
       tags: [Streams]
       operationId: listStreams
       summary: List streams
-      description: The named streams that have entries, in the order of their names
+      description: Lists non-empty streams, sorted by name.
       parameters:
         - name: prefix
           in: query
-          description: The beginning of the names
+          description: Only streams whose names start with this text
           schema: { type: string }
           example: order-
         - name: after
           in: query
-          description: The list continues after this name, which is next in the answer before
+          description: Continue after this name; pass next from the previous page
           schema: { type: string }
         - name: limit
           in: query
-          description: The most streams to return, from 1 to 10,000
+          description: The maximum number of streams to return, from 1 to 10,000
           schema: { type: integer, format: int32, minimum: 1, default: 1000 }
         - $ref: "#/components/parameters/Log-Id"
         - $ref: "#/components/parameters/logId"
@@ -562,8 +564,7 @@ paths:
       tags: [Streams]
       operationId: appendToStream
       summary: Append to a stream
-      description: >-
-        Appends messages with the name of a stream, like /api/v1/append. A stream needs no creation.
+      description: Works like /api/v1/append, for one named stream. You do not need to create the stream first.
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/w"
@@ -575,8 +576,8 @@ paths:
         - name: If-Match
           in: header
           description: >-
-            The next offset of an earlier read of this stream, or its ETag, in quotes: the messages are stored only if the stream has no
-            entry at or after it (else 412). * is refused
+            The next offset or ETag from your last read of this stream, in quotes. If the stream has an entry at or after it,
+            nothing is stored (412). * is rejected
           schema: { type: string }
           example: '"42"'
         - name: If-None-Match
@@ -622,17 +623,16 @@ paths:
       operationId: readStream
       summary: Read a stream
       description: >-
-        The committed entries of a stream: a page as JSON, lines with Accept: application/x-ndjson, or server-sent events with Accept:
-        text/event-stream, as for /api/v1/entries. Offsets are those of the log, so there are gaps between them. A stream without entries is
-        empty, not unknown.
+        Returns a stream's committed entries as a JSON page, application/x-ndjson or text/event-stream, depending on Accept,
+        like /api/v1/entries. Streams use the log's offsets, so you see gaps. An unknown stream is empty.
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/streamFrom"
         - name: limit
           in: query
           description: >-
-            The most entries to return. As JSON from 1 to 10,000, by default 1,000, and a page ends earlier once the messages have
-            16 MiB; as lines all by default
+            The maximum number of entries. JSON allows 1 to 10,000 (default 1,000), and ends a page early at 16 MiB of
+            messages. NDJSON is unlimited by default
           schema: { type: integer, format: int32, minimum: 1 }
         - $ref: "#/components/parameters/streamLevel"
         - $ref: "#/components/parameters/waitMs"
@@ -711,13 +711,15 @@ paths:
     head:
       tags: [Streams]
       operationId: streamEnd
-      summary: Get the offset from which a stream has no entries yet
+      summary: Get the offset for a conditional append to a stream
       parameters:
         - $ref: "#/components/parameters/stream"
         - $ref: "#/components/parameters/streamFrom"
         - name: limit
           in: query
-          description: The most entries to return, from 1 to 10,000; by default 1,000. A page ends earlier once the messages have 16 MiB
+          description: >-
+            The maximum number of entries to return, from 1 to 10,000; by default 1,000. A page ends earlier once the
+            messages have 16 MiB
           schema: { type: integer, format: int32, minimum: 1 }
         - $ref: "#/components/parameters/streamLevel"
         - $ref: "#/components/parameters/waitMs"
@@ -731,7 +733,7 @@ paths:
         - $ref: "#/components/parameters/Log-Last-Entry"
       responses:
         "200":
-          description: The ETag has the offset for If-Match
+          description: The ETag contains the offset to send as If-Match
           headers:
             Log-Erased: { $ref: "#/components/headers/erased" }
             Log-Id: { $ref: "#/components/headers/logId" }
@@ -754,16 +756,16 @@ paths:
       operationId: listConsumers
       summary: List the consumers
       description: >-
-        The consumers whose positions the token may read, in the order of their names, whether they run or not. The search for
-        unread entries ends after a quarter of a second, and continues with the next call.
+        Lists all consumers whose positions your token can read, running or not, sorted by name. The scan for unread entries
+        stops after a quarter of a second, and resumes on your next request.
       parameters:
         - name: after
           in: query
-          description: The member next of the previous page
+          description: The next field of the previous page
           schema: { type: string }
         - name: limit
           in: query
-          description: The most consumers in the answer
+          description: The maximum number of consumers in the response
           schema: { type: integer, minimum: 1, maximum: 1000, default: 1000 }
       responses:
         "200":
@@ -785,16 +787,16 @@ paths:
       tags: [Consumers]
       operationId: showConsumer
       summary: Show one consumer
-      description: As in the list, and with the failed entries if the token may read failed:NAME.
+      description: Returns the consumer's state, including its dead letters if your token can read failed:NAME.
       parameters:
         - $ref: "#/components/parameters/consumer"
         - name: from
           in: query
-          description: The member next of the previous page of failed entries
+          description: The next field of the previous page of failed entries
           schema: { type: integer, format: int64, minimum: 0 }
         - name: limit
           in: query
-          description: The most failed entries in the answer
+          description: The maximum number of failed entries in the response
           schema: { type: integer, minimum: 0, maximum: 1000, default: 100 }
       responses:
         "200":
@@ -841,10 +843,10 @@ paths:
     post:
       tags: [Consumers]
       operationId: setEntryAside
-      summary: Set one entry aside
+      summary: Dead-letter an entry
       description: >-
-        Makes an unread entry a failed one, so that the consumer continues without it. Later entries of its stream overtake it, and the
-        generation stays. The token must also read the streams of the consumer.
+        Dead-letters an unread entry, so that the consumer continues without it. Later entries of its stream overtake it, and
+        the generation is unchanged. Your token also needs read access to the consumer's streams.
       parameters:
         - $ref: "#/components/parameters/consumer"
       requestBody:
@@ -857,7 +859,7 @@ paths:
                 value: { offset: 1200 }
       responses:
         "200":
-          description: The change is committed; entries is 0 if the entry was a failed one already
+          description: The change is committed; entries is 0 if the entry was already dead-lettered
           content:
             application/json:
               schema: { $ref: "#/components/schemas/ConsumerChange" }
@@ -881,9 +883,8 @@ paths:
     post:
       tags: [Consumers]
       operationId: retryEntries
-      summary: Retry failed entries
-      description: >-
-        The consumer delivers these entries again, before any other one. An entry that fails again is set aside again.
+      summary: Retry dead letters
+      description: The consumer delivers these entries ahead of all others. Any that fail are dead-lettered again.
       parameters:
         - $ref: "#/components/parameters/consumer"
       requestBody:
@@ -920,9 +921,10 @@ paths:
     post:
       tags: [Consumers]
       operationId: dismissEntries
-      summary: Dismiss failed entries
+      summary: Dismiss dead letters
       description: >-
-        Accepts that these entries stay unhandled. Without offsets, it also dismisses a loss. The records stay in failed:NAME.
+        Leaves these entries unhandled; their records remain in failed:NAME. If you omit offsets, a reported loss is
+        dismissed too.
       parameters:
         - $ref: "#/components/parameters/consumer"
       requestBody:
@@ -959,9 +961,10 @@ paths:
     post:
       tags: [Consumers]
       operationId: rewindConsumer
-      summary: Move the position
+      summary: Move a consumer's position
       description: >-
-        Moves the position backwards or forwards, and raises the generation. The consumer need not exist if streams is given.
+        Moves the position back to replay entries, or forward to skip them, and raises the generation. If you pass streams,
+        the consumer need not exist yet.
       parameters:
         - $ref: "#/components/parameters/consumer"
       requestBody:
@@ -1000,7 +1003,8 @@ paths:
       operationId: reportErrors
       summary: Report the errors of failing entries
       description: >-
-        For the active instance. The primary keeps the errors in memory, and shows those whose entries the position names as failing.
+        Called by the active instance. The primary keeps the errors in memory, and shows them for entries that the position
+        lists as failing.
       parameters:
         - $ref: "#/components/parameters/consumer"
       requestBody:
@@ -1033,10 +1037,10 @@ paths:
     get:
       tags: [Cluster]
       operationId: getCluster
-      summary: Show the cluster
+      summary: Get the cluster status
       description: >-
-        The state as this node knows it: its role and its log; on the primary the quorum and every secondary, elsewhere
-        the primary and the members.
+        Returns this node's role and log state. The primary adds the quorum and each secondary's state; other nodes list the
+        primary and the members.
       responses:
         "200":
           description: The state
@@ -1055,7 +1059,7 @@ paths:
     get:
       tags: [Cluster]
       operationId: getReadiness
-      summary: Ask whether clients may be sent to this node
+      summary: Check whether this node is ready for clients
       description: >-
         For load balancers; needs no token. A node is ready once it is a member and has caught up with the primary. A
         member that finds no primary for 40 s is ready with the entries that it has.
@@ -1077,10 +1081,10 @@ paths:
     get:
       tags: [Cluster]
       operationId: getPrimary
-      summary: Show the cluster as the primary knows it
+      summary: Get the cluster status from the primary
       description: >-
-        Every node takes this call, and answers with what the primary has at /api/v1/cluster. A primary that has just
-        stepped down answers as a secondary.
+        Returns the primary's /api/v1/cluster response through any node. A primary that has just stepped down responds as a
+        secondary.
       responses:
         "200":
           description: The state
@@ -1100,8 +1104,8 @@ paths:
       operationId: promote
       summary: Promote a node
       description: >-
-        The primary hands over to the named member: it takes no appends for a moment, lets that node catch up, and lets it
-        stand. Where no primary is heard, the named node stands at once. Every node takes this call and passes it on.
+        Transfers leadership to a member. The primary briefly pauses appends so that the member can catch up and start an
+        election. If no primary is reachable, the election starts immediately. Any node forwards this request.
       requestBody:
         required: true
         content:
@@ -1112,7 +1116,7 @@ paths:
                 value: { node: "http://node2:8080" }
       responses:
         "200":
-          description: The named node leads
+          description: The node is now the primary
           content:
             application/json:
               schema:
@@ -1122,7 +1126,7 @@ paths:
                   primary:
                     type: string
                     format: uri
-                    description: Who leads now
+                    description: The new primary
               examples:
                 the second node:
                   value: { primary: "http://node2:8080" }
@@ -1144,8 +1148,8 @@ paths:
       operationId: addNode
       summary: Add a node
       description: >-
-        The named node becomes a learner: it is sent the log, and becomes a member by itself once it holds everything that is
-        committed. A node that belongs already stays what it is. Every node takes this call and passes it on to the primary.
+        Adds the node as a learner, which automatically becomes a member once it has replicated all committed entries. Adding
+        an existing node changes nothing. Any node forwards this request to the primary.
       requestBody:
         required: true
         content:
@@ -1172,8 +1176,8 @@ paths:
       operationId: removeNode
       summary: Remove a node
       description: >-
-        The named member or learner belongs no more. A primary hands over first. Every node takes this call and passes it on to
-        the primary.
+        Removes a member or learner. If you remove the primary, it transfers leadership first. Any node forwards this request
+        to the primary.
       parameters:
         - name: url
           in: query
@@ -1197,8 +1201,8 @@ paths:
       operationId: trim
       summary: Trim the log
       description: >-
-        Drops every entry below an offset, on the primary before it answers and on the other nodes soon after. Only what is
-        committed, and older than replicatedlog.keep, can be dropped (409). Every node takes this call and passes it on to the primary.
+        Deletes all entries below an offset, on the primary before it responds and on the other nodes soon after. You get 409
+        unless the entries are committed and older than replicatedlog.keep. Any node forwards this request to the primary.
       requestBody:
         required: true
         content:
@@ -1227,14 +1231,14 @@ paths:
                   protect:
                     type: array
                     items: { type: string }
-                    description: The rules of replicatedlog.protect whose streams have some of these entries
+                    description: The replicatedlog.protect rules that cover any of these entries
                   consumers:
                     type: array
                     items: { type: string }
                     description: The consumers that have not read some of these entries, or have failed entries among them
                   complete:
                     type: boolean
-                    description: False if protect and consumers are not sure, because a search ended early
+                    description: False if a scan ended early, so that protect and consumers are uncertain
                   recorded:
                     type: integer
                     format: int64
@@ -1260,7 +1264,7 @@ paths:
       operationId: erase
       summary: Erase streams or one entry
       description: >-
-        Appends an erasure to the stream log:erasures, and answers once it is committed. Each node then hides the selected
+        Appends an erasure to the stream log:erasures, and responds once it is committed. Each node then hides the selected
         messages, and removes them from its files within minutes. Any node accepts this call and forwards it to the primary.
         An erasure that could select entries of a protected stream gets 409.
       parameters:
@@ -1275,7 +1279,7 @@ paths:
                 value: { streams: customer-17, reason: request 4711 }
       responses:
         "200":
-          description: The erasure is committed, or the dry run has counted
+          description: The committed erasure, or the counts from a dry run
           content:
             application/json:
               schema: { $ref: "#/components/schemas/Erasure" }
@@ -1301,9 +1305,9 @@ paths:
       operationId: backUp
       summary: Take a backup
       description: >-
-        The committed entries, in the form that "restore" reads: with checksums, and an end without which the file is not whole.
-        An answer that is appended to a former file, with that file's end as "from", continues it. Any node answers. If the node
-        cannot send everything, it breaks the connection.
+        Streams the committed entries from any node in the format that "restore" reads, with checksums and an end marker that
+        shows the file is complete. For an incremental backup, pass an earlier file's end as "from" and append the response
+        to that file. A node that cannot send everything breaks the connection.
       parameters:
         - name: from
           in: query
@@ -1363,7 +1367,9 @@ components:
     w:
       name: w
       in: query
-      description: "How many nodes must hold the messages: a number, majority (the default) or all. An append in JSON has it in its body"
+      description: >-
+        The write concern, or how many nodes must store the messages: a number, majority (the default) or all. For a JSON
+        append, put it in the body
       schema: { type: string }
       example: majority
     split:
@@ -1387,8 +1393,8 @@ components:
       name: timeoutMs
       in: query
       description: >-
-        How long to wait for w nodes, in milliseconds; by default, and at most, as long as the node allows. An append in
-        JSON has it in its body
+        How long to wait for w nodes, in milliseconds. The node's limit is both the default and the maximum. For a JSON
+        append, put it in the body
       schema: { type: integer, minimum: 0 }
       example: 3000
     redirect:
@@ -1399,29 +1405,29 @@ components:
     Idempotency-Key:
       name: Idempotency-Key
       in: header
-      description: >-
-        Identifies the append: sent again with the same key it is stored once. Take a random key for each append
+      description: Makes retries safe, because appends with the same key are deduplicated. Use a new random key for each append
       schema: { type: string, maxLength: 200 }
       example: 5b1c0e9e-8a54-4a5e-9d0c-3f1d6f7f0a77
     Idempotency-Since:
       name: Idempotency-Since
       in: header
       description: >-
-        With a repeated append: the committed end offset that the client knew before it first sent this Idempotency-Key. If
-        the key may have been forgotten since, nothing is stored (409)
+        When you retry, send the committed offset you knew before first using this Idempotency-Key. If the key may have been
+        forgotten since then, nothing is stored (409)
       schema: { type: integer, format: int64, minimum: 0 }
       example: 17
     Log-Id:
       name: Log-Id
       in: header
-      description: The Log-Id of an earlier answer. If the log was restored or replaced since, the request is refused (409)
+      description: The Log-Id of an earlier response. If the log was restored or replaced since, the request is rejected (409)
       schema: { type: string, format: uuid }
     Log-Last-Entry:
       name: Log-Last-Entry
       in: header
       description: >-
-        The furthest Log-Last-Entry of the earlier answers, or start. If the log has lost that entry, as after a revert of disks, the request
-        is refused (409). Server-sent events instead send a cut to offset 0; their event position has the next value in lastEntry
+        The highest Log-Last-Entry you have received, or start. If the log has lost that entry, as after a snapshot rollback,
+        you get 409. Server-sent events instead send a cut to offset 0, and report the next value in the lastEntry field of
+        position events
       schema: { type: string }
     logId:
       name: logId
@@ -1443,7 +1449,7 @@ components:
     messagesLimit:
       name: limit
       in: query
-      description: The most messages to return; by default all
+      description: The maximum number of messages to return; by default all
       schema: { type: integer, format: int64, minimum: 1 }
     # A number or a word. The schema names no type, because generators cannot send a parameter that has two.
     entriesFrom:
@@ -1455,7 +1461,9 @@ components:
     entriesLimit:
       name: limit
       in: query
-      description: The most entries to return; by default 1000 as JSON, and all as lines. JSON ends earlier once the messages have 16 MiB
+      description: >-
+        The maximum number of entries; by default 1000 for JSON, and unlimited for NDJSON. A JSON page ends early at 16 MiB
+        of messages
       schema: { type: integer, format: int64, minimum: 1 }
       example: 100
     entriesLevel:
@@ -1463,7 +1471,7 @@ components:
       in: query
       description: >-
         local: entries that this node holds; committed: entries that a majority holds, as far as this node knows;
-        linearizable: all that were committed when the read came in (not for events)
+        linearizable: all that were committed when the read came in (not for server-sent events)
       schema: { $ref: "#/components/schemas/level" }
     waitMs:
       name: waitMs
@@ -1480,37 +1488,37 @@ components:
     until:
       name: until
       in: query
-      description: Only entries that were appended before this time (RFC 3339); not for events, and not with waitMs
+      description: Only entries that were appended before this time (RFC 3339); not for server-sent events, and not with waitMs
       schema: { type: string, format: date-time }
     as:
       name: as
       in: query
       description: >-
-        json: a message that is a JSON object or array comes as data instead of message. csv: all entries up to the current end, as
-        text/csv for a spreadsheet; not for events, HEAD or order=newest
+        json: a message that is a JSON object or array comes as data instead of message. csv: all entries up to the current
+        end, as text/csv for a spreadsheet; not for server-sent events, HEAD or order=newest
       schema: { type: string, enum: [json, csv] }
     limitBytes:
       name: limitBytes
       in: query
-      description: A page of JSON that goes forwards ends with the entry whose message reaches this total size
+      description: Ends a forward JSON page with the message that reaches this total size
       schema: { type: integer, format: int32, minimum: 1, maximum: 16777216 }
     before:
       name: before
       in: query
-      description: Only entries below this offset; not for events, and not with waitMs
+      description: Only entries below this offset; not for server-sent events, and not with waitMs
       schema: { type: integer, format: int64, minimum: 0 }
     where:
       name: where
       in: query
       description: >-
-        Only entries whose JSON has a value at a path, such as type=refunded or customer.id=17. A number is compared by its value.
-        All conditions must hold. With a filter,
-        only committed entries count, and a page may be empty although more follows
+        Only entries whose JSON has a given value at a path, such as type=refunded or customer.id=17. Numbers are compared by
+        value, and all conditions must match. A filter returns only committed entries, and a page can be empty even though
+        more follow
       schema: { type: array, maxItems: 16, items: { type: string } }
     contains:
       name: contains
       in: query
-      description: Only entries whose message has each of these texts, also where JSON has escaped them
+      description: Only entries whose message contains all these strings, even in JSON-escaped form
       schema: { type: array, maxItems: 16, items: { type: string, minLength: 1 } }
     by:
       name: by
@@ -1520,7 +1528,7 @@ components:
     case:
       name: case
       in: query
-      description: "ignore: the values of where and the texts of contains match in capital and small letters"
+      description: "ignore: makes where and contains case-insensitive"
       schema: { type: string, enum: [ignore] }
     positions:
       name: positions
@@ -1545,26 +1553,26 @@ components:
     erased:
       name: erased
       in: query
-      description: "show: a stream or a prefix has its erased entries, with empty messages, as the whole log does"
+      description: "show: includes erased entries of a stream or prefix with empty messages, as a read of the whole log does"
       schema: { type: string, enum: [show] }
     erasures:
       name: erasures
       in: query
       description: >-
-        show: the erasures that select entries of the stream or the prefix come in order with the entries, without their reasons.
-        Not with from=last or order=newest
+        show: the erasures that select entries of the stream or the prefix come in order with the entries, without their
+        reasons. Cannot be combined with from=last or order=newest
       schema: { type: string, enum: [show] }
     order:
       name: order
       in: query
       description: >-
-        newest: a page of JSON that goes backwards. from is then the highest offset. While the page has more, continue with its next as
-        from. Not with waitMs
+        newest: returns JSON pages backwards, with from as the highest offset. While more is true, pass next as from. Cannot
+        be combined with waitMs
       schema: { type: string, enum: [oldest, newest] }
     Last-Event-ID:
       name: Last-Event-ID
       in: header
-      description: "For events: the id of the last event received; the stream resumes after it, and from is ignored"
+      description: "For server-sent events: the id of the last event received; the stream resumes after it, and from is ignored"
       schema: { type: string }
       example: "17"
     lastEventId:
@@ -1593,13 +1601,15 @@ components:
 
   headers:
     lastEntry:
-      description: The offset and the epoch of the last committed entry that a read forwards passes, such as 17@1798700000000; absent for none
+      description: >-
+        The offset and epoch of the last committed entry that a forward read passes, such as 17@1798700000000; absent if
+        there is none
       schema: { type: string }
     logId:
       description: The id of the log, which changes with a restore; absent while the node does not know it
       schema: { type: string, format: uuid }
     erased:
-      description: Present if the answer leaves erased entries of the stream or the prefix out, or may do so
+      description: Present if the response omits, or may omit, erased entries of the stream or prefix
       schema: { type: boolean }
     trimmed:
       description: Present if a read without from lacks the first entries of the stream, or may lack them
@@ -1608,13 +1618,13 @@ components:
       description: The start offset of this node's log
       schema: { type: integer, format: int64 }
     end:
-      description: The end offset of what is shown
+      description: The end offset of this read
       schema: { type: integer, format: int64 }
     tag:
-      description: The end offset, in the form that If-Match of an append takes
+      description: The end offset, ready to send as If-Match with an append
       schema: { type: string, examples: ['"42"'] }
     appended:
-      description: The appended entry, the last one of several, with the number of nodes that hold it
+      description: Where to check how many nodes have stored the entry, or the last entry of a batch
       schema: { type: string, examples: [/api/v1/entries/17] }
 
   responses:
@@ -1632,7 +1642,7 @@ components:
               value: { offset: 17, timestamp: 1767225600000, count: 2, w: 2, acks: 2 }
     timedOut:
       description: >-
-        The messages are in the log, but time ran out before w nodes held them. Replication continues; do not send
+        The messages are in the log, but the timeout expired before w nodes held them. Replication continues; do not send
         them again
       headers:
         Location: { $ref: "#/components/headers/appended" }
@@ -1652,9 +1662,7 @@ components:
           description: The same path and query on the primary
           schema: { type: string, format: uri }
     node:
-      description: >-
-        What has become of the node; with 202, a majority of the members has not stored that yet, and a primary that fails
-        now may undo it
+      description: The node's new state. 202 means that a majority has not stored the change yet, so a failover may undo it
       content:
         application/json:
           schema: { $ref: "#/components/schemas/NodeState" }
@@ -1667,7 +1675,7 @@ components:
                 members: ["http://node1:8080", "http://node2:8080", "http://node3:8080"]
                 learners: ["http://node4:8080"]
     otlpFailure:
-      description: Refused, with a google.rpc.Status in the encoding of the request. Send it again only after 503
+      description: An error, as a google.rpc.Status in the request's encoding. Retry only after 503
       content:
         application/json:
           schema: { type: object }
@@ -1675,8 +1683,8 @@ components:
           schema: { type: string, format: binary }
     problem:
       description: >-
-        Refused, with a problem document (RFC 9457): programs switch on type; detail says what to do; appended says
-        whether anything was stored
+        An error, as a problem document (RFC 9457). Match on type in your code; detail tells you what to do, and appended
+        whether anything may have been stored
       headers:
         Retry-After:
           description: In seconds; with 429 and 503, unless the outcome is unknown
@@ -1719,30 +1727,30 @@ components:
         consumers:
           type: array
           items: { $ref: "#/components/schemas/ConsumerState" }
-          description: "In the order of their names"
+          description: Sorted by name
         next: { type: string, description: "Only if further consumers follow" }
     ConsumerState: # a generated client in Java cannot have a class Consumer
       type: object
       description: A consumer, as of its newest position. One with an invalid position has only name, problems and invalid
       required: [name, problems]
       properties:
-        name: { type: string, description: "Of the consumer" }
+        name: { type: string, description: "The consumer's name" }
         problems:
           type: array
           items: { type: string }
-          description: "What an operator must attend to, in words that may change; empty for nothing"
-        invalid: { type: string, description: "Why the newest entry of consumer:NAME is no position" }
+          description: Problems that need your attention, if any. The wording may change
+        invalid: { type: string, description: "Why the newest entry of consumer:NAME is not a valid position" }
         failing:
           type: array
           items: { $ref: "#/components/schemas/ConsumerEntry" }
           description: "Up to ten entries that the owner is failing on, the oldest first"
-        failed: { type: integer, format: int64, description: "The entries that were set aside, and are neither retried nor dismissed" }
+        failed: { type: integer, format: int64, description: "The number of dead letters that are neither retried nor dismissed" }
         retrying: { type: boolean, description: "True until an instance has finished a retry" }
         mayHaveLost: { type: boolean, description: "True if a trim may have removed unhandled entries" }
         waiting: { type: string, description: "Why the handler is unavailable" }
         unread: { $ref: "#/components/schemas/UnreadEntries" }
         streams: { type: string, description: "What the consumer reads" }
-        position: { type: integer, format: int64, description: "The entries below this offset are handled or set aside" }
+        position: { type: integer, format: int64, description: "The entries below this offset are handled or dead-lettered" }
         generation: { type: integer, format: int64, description: "Rises with each rewind" }
         storedAt: { type: integer, format: int64, description: "The time of the position, in milliseconds since 1970" }
         owner: { type: string, description: "The active instance" }
@@ -1751,21 +1759,21 @@ components:
           items: { $ref: "#/components/schemas/ConsumerEntry" }
           description: "Only for one consumer: a page of its failed entries, the oldest record first"
         next: { type: integer, format: int64, description: "Only if further failed entries follow" }
-        end: { type: integer, format: int64, description: "Only for one consumer: the answer counts the records below this offset" }
+        end: { type: integer, format: int64, description: "Only for one consumer: the response counts the records below this offset" }
     ConsumerEntry:
       type: object
       description: An unread, failing or failed entry
       properties:
-        offset: { type: integer, format: int64, description: "Of the entry; missing for a record that names none" }
-        stream: { type: string, description: "Of the entry" }
-        timestamp: { type: integer, format: int64, description: "Of an unread entry, or of the record of a failed one" }
+        offset: { type: integer, format: int64, description: "The entry's offset; absent if the record names none" }
+        stream: { type: string, description: "The entry's offset" }
+        timestamp: { type: integer, format: int64, description: "The time of an unread entry, or of a failed entry's record" }
         attempts: { type: integer, format: int64, description: "The failed attempts; 0 if the handler is unavailable for the entry" }
-        error: { type: string, description: "The last error. It needs the right to read failed:NAME. For a failing entry, it is missing until the instance has told this primary" }
+        error: { type: string, description: "The last error, if you can read failed:NAME. For a failing entry, absent until the instance reports it to this primary" }
         retrying: { type: boolean, description: "True if a retry is to deliver this failed entry" }
         record: { type: integer, format: int64, description: "The offset of the record in failed:NAME" }
     UnreadEntries:
       type: object
-      description: Entries that a consumer has not stored as handled. Missing if the token may not read its streams
+      description: The consumer's lag, or entries not yet recorded as handled. Absent if your token cannot read its streams
       required: [count, complete]
       properties:
         count: { type: integer, format: int64, description: "Counted up to about 10,000" }
@@ -1773,11 +1781,11 @@ components:
         oldest: { $ref: "#/components/schemas/ConsumerEntry" }
     SetAside:
       type: object
-      description: One entry
+      description: The entry to dead-letter
       additionalProperties: false
       required: [offset]
       properties:
-        offset: { type: integer, format: int64, minimum: 0, description: Of the entry }
+        offset: { type: integer, format: int64, minimum: 0, description: "The entry's offset" }
     Retry:
       type: object
       description: Some failed entries, or all
@@ -1788,7 +1796,7 @@ components:
           items: { type: integer, format: int64, minimum: 0 }
           minItems: 1
           maxItems: 500
-          description: The offsets of failed entries. Without this member, all of them
+          description: The offsets of failed entries. Without this field, all of them
     Dismiss:
       type: object
       description: Some failed entries, or all
@@ -1799,11 +1807,11 @@ components:
           items: { type: integer, format: int64, minimum: 0 }
           minItems: 1
           maxItems: 500
-          description: The offsets of failed entries. Without this member, all of them
-        before: { type: integer, format: int64, description: "Instead of offsets: all whose records are below this offset, such as the member end of a consumer" }
+          description: The offsets of failed entries. Without this field, all of them
+        before: { type: integer, format: int64, description: "Instead of offsets: all whose records are below this offset, such as the end field of a consumer" }
     Rewind:
       type: object
-      description: A new position, by one of to, since and restore
+      description: The new position. Give one of to, since or restore
       additionalProperties: false
       properties:
         to:
@@ -1816,20 +1824,20 @@ components:
           type: integer
           format: int64
           minimum: 0
-          description: Return to the position that is stored at this offset, with its failed entries. Not with streams
+          description: Return to the position that is stored at this offset, with its failed entries. Cannot be combined with streams
         streams: { type: string, description: "What the consumer reads from now on: a stream, or a prefix and *" }
         dryRun: { type: boolean, description: "Change nothing" }
     ConsumerChange:
       type: object
-      description: The result of a change of failed entries
+      description: The result of dead-lettering, retrying or dismissing entries
       required: [entries, mayHaveLost]
       properties:
-        entries: { type: integer, format: int64, description: "The number of entries that the change concerns" }
+        entries: { type: integer, format: int64, description: "The number of affected entries" }
         mayHaveLost: { type: boolean, description: "True if the position records a loss, such as of trimmed records" }
         failingInstead:
           type: integer
           format: int64
-          description: Only if the entry that was set aside was not failing; the offset of the oldest entry that still fails
+          description: If the entry you dead-lettered was not failing, the offset of the oldest entry that is
     ConsumerMove:
       type: object
       description: The position after a rewind; a deletion has only before
@@ -1855,7 +1863,7 @@ components:
       additionalProperties: { type: string }
     ErrorsTaken:
       type: object
-      description: The answer to a report of errors
+      description: The response to a report of errors
       required: [entries]
       properties:
         entries: { type: integer, format: int64, description: "The number of errors in the report" }
@@ -1874,19 +1882,19 @@ components:
           description: Any text; stored unchanged
           examples: [hello]
         data:
-          description: Any JSON value; its text, without white space, is the message
+          description: Any JSON value; its text, without whitespace, is the message
           examples: [{ total: 1250 }]
         messages:
           type: array
           items: { type: string }
-          description: Several messages, for consecutive offsets, all of them or none
+          description: Several messages, stored atomically at consecutive offsets
         stream:
           type: string
           description: The stream that message, data or messages belong to
           examples: [order-17]
         entries:
           type: array
-          description: Messages for several streams, all of them or none, in this order
+          description: Messages for several streams, stored atomically in this order
           items:
             type: object
             properties:
@@ -1906,16 +1914,16 @@ components:
             - { type: integer, format: int32, minimum: 1 }
             - { type: string, enum: [majority, all] }
           description: >-
-            The write concern: how many nodes, the primary included, must hold the messages before this is answered; 1
-            to the number of members, "majority" (the default) or "all"
+            The write concern, or how many nodes, including the primary, must store the messages before you get a response.
+            Use 1 to the number of members, "majority" (the default) or "all"
           examples: [2, majority, all]
         timeoutMs:
           type: integer
           format: int32
           minimum: 0
           description: >-
-            How long to wait for w nodes, in milliseconds; by default, and at most, as long as the node allows (an hour,
-            unless configured otherwise)
+            How long to wait for w nodes, in milliseconds. The node's limit (an hour, unless configured otherwise) is both
+            the default and the maximum
           examples: [3000]
 
     AppendAnswer:
@@ -1926,14 +1934,14 @@ components:
         offset:
           type: integer
           format: int64
-          description: The offset of the entry, the first one of several
+          description: The offset of the entry, or of the first entry in a batch
           examples: [17]
         timestamp:
           type: integer
           format: int64
           description: >-
-            When the primary took the entries, in milliseconds since 1970-01-01 UTC; for an append that is repeated with its
-            key, the first time
+            When the primary accepted the entries, in milliseconds since 1970-01-01 UTC. A deduplicated retry returns the
+            original time
           examples: [1767225600000]
         count:
           type: integer
@@ -1947,21 +1955,21 @@ components:
         acks:
           type: integer
           format: int32
-          description: How many nodes held the messages when this was answered; 0 while not even the primary did
+          description: How many nodes had stored the messages at the time of the response; 0 if not even the primary had
           examples: [2]
         satisfied:
           type: boolean
-          description: false if time ran out before w nodes held the messages; absent otherwise
+          description: false if the timeout expired before w nodes held the messages; absent otherwise
 
     IndependentAppend:
       allOf:
         - $ref: "#/components/schemas/Append"
         - type: object
           properties:
-            key: { type: string, description: As the header Idempotency-Key }
-            since: { type: integer, format: int64, description: As the header Idempotency-Since }
-            expectEnd: { type: integer, format: int64, description: As the header If-Match }
-            logId: { type: string, description: As the header Log-Id }
+            key: { type: string, description: "Equivalent to the Idempotency-Key header" }
+            since: { type: integer, format: int64, description: "Equivalent to the Idempotency-Since header" }
+            expectEnd: { type: integer, format: int64, description: "Equivalent to the If-Match header" }
+            logId: { type: string, description: "Equivalent to the Log-Id header" }
 
     Outcome:
       description: An append is stored if its outcome has an offset
@@ -1971,7 +1979,7 @@ components:
 
     Ingested:
       type: object
-      description: The members of the answer to an append. A body without events has only count
+      description: The same fields as an append response, or only count if the body contained no events
       required: [count]
       properties:
         offset: { type: integer, format: int64, description: The offset of the first event, examples: [17] }
@@ -2011,7 +2019,7 @@ components:
         timestamp:
           type: integer
           format: int64
-          description: When the primary took the entry, in milliseconds since 1970-01-01 UTC
+          description: When the primary accepted the entry, in milliseconds since 1970-01-01 UTC
           examples: [1767225600000]
         message:
           type: string
@@ -2029,7 +2037,7 @@ components:
           examples: [orders]
         erased:
           type: boolean
-          description: True if the entry has lost its message, its key and its writer; absent otherwise
+          description: True if the entry's message, key and writer were erased; absent otherwise
         erasure:
           type: boolean
           description: True if the message selects entries to erase; absent otherwise
@@ -2045,7 +2053,7 @@ components:
       properties:
         streams:
           type: string
-          description: The name of a stream, or a prefix with * behind it
+          description: A stream name, or a prefix followed by *
         until:
           type: string
           format: date-time
@@ -2056,7 +2064,7 @@ components:
           description: With streams, only entries below this offset, which is committed; not with until
         logId:
           type: string
-          description: The Log-Id of the log that the offsets belong to; another log refuses the erasure
+          description: The Log-Id of the log that the offsets belong to; another log rejects the erasure
         offset:
           type: integer
           format: int64
@@ -2066,20 +2074,22 @@ components:
           description: Up to 1,000 bytes. It stays in the log, and cannot be erased
         trimmed:
           type: boolean
-          description: Records the erasure also if the log lacks the messages, after a trim or a restore, so that archives apply it. Not with until
+          description: >-
+            Records the erasure even if a trim or restore has removed the messages, so that archives apply it. Cannot be
+            combined with until
         dryRun:
           type: boolean
           description: Checks the erasure and counts its messages, but erases nothing
 
     Erasure:
       type: object
-      description: A dry run has only messages, streams, copies and complete; an erasure has only the other members
+      description: A dry run has only messages, streams, copies and complete; an erasure has only the other fields
       x-required-by-default: [offset, timestamp, before, keptFiles]
       properties:
         messages:
           type: integer
           format: int64
-          description: The number of messages that the erasure would take from the log
+          description: The number of messages that would be erased
         streams:
           type: integer
           format: int64
@@ -2106,7 +2116,9 @@ components:
         keptFiles:
           type: array
           items: { type: string }
-          description: Files of the primary with removed entries, which no erasure changes; /api/v1/cluster names those of each node
+          description: >-
+            Files on the primary that contain removed entries, which erasure does not touch. /api/v1/cluster lists them for
+            each node
         erased:
           type: object
           description: The counts of a dry run just before this erasure; that count ends after 1 s
@@ -2132,7 +2144,7 @@ components:
               last: { type: integer, format: int64, description: The offset of its last entry, examples: [4711] }
         next:
           type: string
-          description: The last name; the list continues with it as after. Absent if the list is empty
+          description: The last name; pass it as after to get the next page. Absent if the list is empty
           examples: [order-17]
 
     StreamEntries:
@@ -2182,7 +2194,7 @@ components:
         start:
           type: integer
           format: int64
-          description: The start offset of this node's log; what was below has been trimmed
+          description: The start offset of this node's log; earlier entries have been trimmed
           examples: [0]
         end:
           type: integer
@@ -2227,15 +2239,15 @@ components:
           enum: [READ_WRITE, READ_ONLY]
         readOnlyReason:
           type: string
-          description: Why appends are refused; absent while they are taken
+          description: Why appends are rejected; absent while they are accepted
         logId:
           type: string
           format: uuid
-          description: Absent until a log has begun
+          description: Absent until the log is created
         epoch:
           type: integer
           format: int64
-          description: The epoch; during recovery, of the previous one
+          description: The current epoch, or the previous one during recovery
           examples: [1]
         primary:
           type: string
@@ -2244,16 +2256,16 @@ components:
         primarySince:
           type: string
           format: date-time
-          description: When this node first knew of the current epoch; absent while nobody leads
+          description: When this node first knew of the current epoch; absent while there is no primary
         leadership:
           type: array
           maxItems: 20
-          description: The last changes of the primary since this node started, newest first
+          description: Recent leadership changes since this node started, newest first
           items: { $ref: "#/components/schemas/LeadershipChange" }
         start:
           type: integer
           format: int64
-          description: The start offset of this node's log; what was below has been trimmed
+          description: The start offset of this node's log; earlier entries have been trimmed
           examples: [0]
         end:
           type: integer
@@ -2277,14 +2289,14 @@ components:
         learners:
           type: array
           items: { type: string, format: uri }
-          description: Nodes that are being filled, and count for nothing yet
+          description: Nodes that are catching up, and do not count as members yet
         membersChanging:
           type: boolean
-          description: Whether a majority has not stored the last change of the members yet
+          description: True until a majority has stored the last membership change
         membership:
           type: array
           maxItems: 20
-          description: The last changes of the members since this node started, newest first
+          description: Recent membership changes since this node started, newest first
           items: { $ref: "#/components/schemas/MemberChange" }
         quorum: { $ref: "#/components/schemas/Quorum" }
         waitingAppends:
@@ -2300,17 +2312,17 @@ components:
         expire:
           type: array
           items: { type: string }
-          description: This node's rules of expiry, each as STREAMS=AGE; absent before 0.6.0
+          description: This node's expiry rules, each as STREAMS=AGE; absent before 0.6.0
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
           description: This node's minimum age of entries, such as 90d or forever; absent without one
         createLog:
           type: boolean
-          description: False if this node founds no empty log; absent before 0.6.0
+          description: False if this node never bootstraps an empty log; absent before 0.6.0
         mayBeLost:
           type: string
-          description: What the last start of the primary may have lost, and why; absent if nothing
+          description: What the primary's last startup may have lost, and why; absent if nothing
         secondaries:
           type: array
           items: { $ref: "#/components/schemas/SecondaryOfPrimary" }
@@ -2333,7 +2345,7 @@ components:
         primary:
           type: string
           format: uri
-          description: Who led from then on; absent if nobody did
+          description: The new primary; absent if there was none
 
     MemberChange:
       type: object
@@ -2352,7 +2364,7 @@ components:
     State:
       type: string
       enum: [learner, member, removed]
-      description: A learner is being filled, and counts for nothing yet
+      description: A learner is catching up, and does not count as a member yet
 
     SecondaryOfPrimary:
       type: object
@@ -2365,7 +2377,7 @@ components:
         nodeId:
           type: string
           format: uuid
-          description: The id of its storage; absent until it has answered
+          description: The id of its storage; absent until it has responded
         state: { $ref: "#/components/schemas/State" }
         health:
           type: string
@@ -2387,7 +2399,7 @@ components:
           examples: [40]
         lane:
           type: string
-          description: What the primary's sender to this secondary does
+          description: The state of replication to this secondary
           enum: [CAUGHT_UP, SENDING, BACKING_OFF, STOPPED]
         failedCalls:
           type: integer
@@ -2400,7 +2412,7 @@ components:
         unhealthySince:
           type: string
           format: date-time
-          description: When the node began to miss the heartbeats of this primary; absent while it answers
+          description: When the node began to miss the heartbeats of this primary; absent while it responds
         otherRules:
           type: array
           items: { type: string }
@@ -2409,7 +2421,7 @@ components:
 
     Secondary:
       type: object
-      description: A secondary, or a candidate that stands for primary, as it knows itself
+      description: The status of a secondary or election candidate, as it reports it
       required: [role, url, nodeId, leadership, members, start, end, committed, heldBack, storage]
       properties:
         role:
@@ -2428,36 +2440,36 @@ components:
         mode:
           type: string
           enum: [READ_WRITE, READ_ONLY]
-          description: Absent while this node hears its primary, whose mode counts
+          description: Absent while this node is in contact with the primary, whose mode applies
         readOnlyReason:
           type: string
-          description: Why appends are refused; absent while this node hears its primary
+          description: Why appends are rejected; absent while this node is in contact with the primary
         primary:
           type: string
           format: uri
-          description: The primary that this node hears; absent while it hears none
+          description: The primary that this node is in contact with, if any
         primarySince:
           type: string
           format: date-time
-          description: When this node first knew of the current epoch; absent while nobody leads
+          description: When this node first knew of the current epoch; absent while there is no primary
         leadership:
           type: array
           maxItems: 20
-          description: The last changes of the primary since this node started, newest first
+          description: Recent leadership changes since this node started, newest first
           items: { $ref: "#/components/schemas/LeadershipChange" }
         members:
           type: array
           items: { type: string, format: uri }
-          description: The members of the log as far as this node knows; as they are configured until it is told
+          description: The members known to this node; initially the configured ones
         learners:
           type: array
           items: { type: string, format: uri }
-          description: Nodes that are being filled, and count for nothing yet
+          description: Nodes that are catching up, and do not count as members yet
         state: { $ref: "#/components/schemas/State" }
         membership:
           type: array
           maxItems: 20
-          description: The last changes of the members since this node started, newest first
+          description: Recent membership changes since this node started, newest first
           items: { $ref: "#/components/schemas/MemberChange" }
         secondsSinceCall:
           type: integer
@@ -2476,7 +2488,7 @@ components:
         start:
           type: integer
           format: int64
-          description: The start offset of this node's log; what was below has been trimmed
+          description: The start offset of this node's log; earlier entries have been trimmed
           examples: [0]
         end:
           type: integer
@@ -2498,7 +2510,7 @@ components:
         heldBack:
           type: integer
           format: int32
-          description: The number of entries that wait for a gap in front of them to be filled
+          description: The number of out-of-order entries waiting for earlier ones to arrive
           examples: [0]
         storage: { $ref: "#/components/schemas/Storage" }
         protect:
@@ -2508,14 +2520,14 @@ components:
         expire:
           type: array
           items: { type: string }
-          description: This node's rules of expiry, each as STREAMS=AGE; absent before 0.6.0
+          description: This node's expiry rules, each as STREAMS=AGE; absent before 0.6.0
         retention: { $ref: "#/components/schemas/Retention" }
         keep:
           type: string
           description: This node's minimum age of entries, such as 90d or forever; absent without one
         createLog:
           type: boolean
-          description: False if this node founds no empty log; absent before 0.6.0
+          description: False if this node never bootstraps an empty log; absent before 0.6.0
         caller: { $ref: "#/components/schemas/Caller" }
 
     Retention:
@@ -2549,7 +2561,7 @@ components:
         url:
           type: string
           format: uri
-          description: Where the node is called
+          description: The URL at which the node is reachable
 
     NodeState:
       type: object
@@ -2561,7 +2573,7 @@ components:
         state: { $ref: "#/components/schemas/State" }
         done:
           type: boolean
-          description: Whether a majority of the members has stored that
+          description: Whether a majority of the members has stored the change
         members:
           type: array
           items: { type: string, format: uri }
@@ -2598,7 +2610,7 @@ components:
         required:
           type: integer
           format: int32
-          description: How many nodes must be healthy for appends to be taken
+          description: How many nodes must be healthy for appends to be accepted
           examples: [2]
         healthy:
           type: integer
@@ -2624,7 +2636,7 @@ components:
           description: What has failed, and what to do; absent while the storage works
         full:
           type: boolean
-          description: True from the first append that a full disk refuses, until there is room again; absent otherwise
+          description: True from the first append that a full disk rejects, until there is room again; absent otherwise
         pendingErasures:
           type: integer
           format: int32
@@ -2648,7 +2660,7 @@ components:
 
     Problem:
       type: object
-      description: A problem document (RFC 9457). Some types have further members, such as the end offset
+      description: A problem document (RFC 9457). Some types have further fields, such as the end offset
       required: [type, title, status, detail, appended]
       properties:
         cause:
@@ -2719,7 +2731,7 @@ components:
           type: string
           enum: ["no", unknown]
           description: >-
-            What became of the messages of this request. no: nothing was stored, it is safe to repeat; unknown: they may be
+            What happened to this request's messages. no: nothing was stored, so you can safely retry; unknown: they may be
             in the log
         end:
           type: integer
@@ -2742,7 +2754,7 @@ components:
           description: With end-moved, the stream whose condition does not hold
         logId:
           type: string
-          description: With log-replaced, the id of the present log
+          description: With log-replaced, the id of the current log
         error:
           type: string
-          description: "With a refused token, the error of RFC 6750: invalid_token or insufficient_scope"
+          description: "With a rejected token, the error of RFC 6750: invalid_token or insufficient_scope"
