@@ -35,7 +35,7 @@ get() {
     <<<"${TOKEN:+header = \"Authorization: Bearer $TOKEN\"}"
 }
 
-# storage_failure PORT: the failure of the node's storage, if any: the only reason in an answer of /health/ready
+# storage_failure PORT: the failure of the node's storage, if any: the only field named "reason" in /health/ready
 storage_failure() { get "$1" /health/ready | sed -nE 's/.*"reason":"(([^"\\]|\\.)*)".*/\1/p'; }
 
 is_ready() { get "$1" /health/ready | head -n 1 | grep -q ' 200 '; }

@@ -2,6 +2,7 @@ package io.replicatedlog.runtime;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The read-only flag of this node: appends are refused while at least one cause is active. Reads, replication and
@@ -34,6 +35,22 @@ public class ReadOnlyMode {
     /** The reasons why appends are refused; empty while they are accepted. */
     public Optional<String> reason() {
         return reasons.text();
+    }
+
+    /** The first active cause, for callers without a token: unlike {@link #reason}, it quotes no URL, path or error. */
+    public Optional<String> publicReason() {
+        return Stream.of(Cause.values()).filter(this::isFor).findFirst().map(cause -> switch (cause) {
+            case STORAGE -> "storage has failed";
+            case DISK -> "the disk is not responding";
+            case RECOVERY -> "no primary";
+            case QUORUM -> "no quorum";
+            case TRANSFER -> "leadership is being transferred";
+        });
+    }
+
+    /** The value of {@code mode} in responses. */
+    public static String name(boolean isReadOnly) {
+        return isReadOnly ? "READ_ONLY" : "READ_WRITE";
     }
 
     /** Returns whether this cause is active. */

@@ -214,7 +214,7 @@ class ClusterState {
     }
 
     private String mode() {
-        return readOnlyMode.reason().isPresent() ? "READ_ONLY" : "READ_WRITE";
+        return ReadOnlyMode.name(readOnlyMode.reason().isPresent());
     }
 
     SecondaryDocument secondary(Caller caller) {

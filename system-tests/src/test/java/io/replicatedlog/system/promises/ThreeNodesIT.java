@@ -277,7 +277,13 @@ class ThreeNodesIT {
         assertThat(refused.json().getString("appended")).isEqualTo("no");
         assertThat(mine(cluster.primary())).containsExactly("accepted before");
         assertThat(primary.get("/health/live").status()).isEqualTo(200);
-        assertThat(primary.get("/health/ready").status()).isEqualTo(200);
+        Answer ready = primary.get("/health/ready");
+        assertThat(ready.status()).isEqualTo(200);
+        assertThat(ready.json().getString("status")).isEqualTo("UP");
+        assertThat(ready.body())
+                .contains("\"mode\":\"READ_ONLY\"")
+                .containsPattern("\"readOnlyReason\":\"no (quorum|primary)\"")
+                .doesNotContain("\"reason\"");
         assertThat(waiting).isNotDone();
 
         cluster.heal();
@@ -287,6 +293,12 @@ class ThreeNodesIT {
                 .extracting(Answer::status)
                 .isEqualTo(200);
         assertThat(primary.append("found again", 3).offset()).isEqualTo(start + 1);
+        assertThat(primary.get("/health/ready").body())
+                .contains("\"mode\":\"READ_WRITE\"")
+                .doesNotContain("readOnlyReason");
+        LogClient secondary = cluster.secondary(1).client();
+        assertThat(secondary.cluster()).doesNotContainKey("mode");
+        assertThat(secondary.get("/health/ready").body()).contains("SECONDARY").doesNotContain("mode", "readOnlyReason");
     }
 
     /** Each writer uses one of the nodes; the secondaries forward many appends in one request. */
