@@ -36,6 +36,7 @@ class GuardsTableTest {
     private static final Set<String> HARMLESS_SETTINGS = Set.of(
             "replicatedlog.keep",
             "replicatedlog.protect",
+            "replicatedlog.create-log",
             "replicatedlog.erase-period-ms",
             "replicatedlog.erase-bytes-per-second");
 
@@ -66,7 +67,7 @@ class GuardsTableTest {
                             NONE,
                             "RevertedDirectoryTest#shouldBeginANewLogAndKeepTheEarlierIdentityThroughARepeat")),
             Map.entry(
-                    "replicatedlog.retention-ms",
+                    "replicatedlog.retention",
                     List.of(
                             "KeepingNodeTest#shouldKeepYoungEntriesBeyondTheRetainedSize",
                             "ShownRulesTest#shouldShowTheRulesOfThePrimary",

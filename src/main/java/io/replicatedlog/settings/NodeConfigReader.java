@@ -2,6 +2,7 @@ package io.replicatedlog.settings;
 
 import io.replicatedlog.log.Age;
 import io.replicatedlog.log.RecordFormat;
+import io.replicatedlog.log.RetentionAge;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
@@ -312,12 +313,8 @@ public final class NodeConfigReader {
                 number("replicatedlog.segment-bytes", 128 * MIB, 4096, 1024 * MIB),
                 number("replicatedlog.disk-reserve-bytes", 4L * MIB, 0, Long.MAX_VALUE / 4),
                 number("replicatedlog.disk-timeout-ms", 5_000, 100, 600_000),
-                requireKept("replicatedlog.retention-bytes", 4096, keep, 0),
-                requireKept(
-                        "replicatedlog.retention-ms",
-                        1_000,
-                        keep,
-                        keep.map(Age::ms).orElse(0L)),
+                retentionBytes(keep),
+                retentionMs(keep),
                 keep,
                 new StorageConfig.Scrub(
                         number("replicatedlog.scrub-period-ms", DAY_MS, 0, 365 * DAY_MS),
@@ -328,26 +325,35 @@ public final class NodeConfigReader {
                         StreamRules.read(this::value)));
     }
 
-    /** A retention that contradicts the minimum age is a mistake. */
-    private OptionalLong requireKept(String property, long min, Optional<Age> keep, long leastKept) {
-        OptionalLong retention = retention(property, min);
-        if (retention.isPresent()
-                && keep.isPresent()
-                && (keep.get().isForever() || retention.getAsLong() < leastKept)) {
-            throw new ConfigurationException(
-                    property,
-                    Long.toString(retention.getAsLong()),
-                    (keep.get().isForever() ? "no value" : "at least " + leastKept) + ", because of "
-                            + Keep.describe(keep.get()));
+    private OptionalLong retentionBytes(Optional<Age> keep) {
+        String property = "replicatedlog.retention-bytes";
+        Optional<String> value = value(property).map(String::strip);
+        if (value.isEmpty()) {
+            return OptionalLong.empty();
         }
-        return retention;
+        long bytes = number(property, value.get(), "a whole number", 4096, Long.MAX_VALUE / 4);
+        keep.filter(Age::isForever).ifPresent(forever -> {
+            throw contradicts(forever, property, value.get(), "no value");
+        });
+        return OptionalLong.of(bytes);
     }
 
-    private OptionalLong retention(String property, long min) {
-        return value(property)
-                .map(value ->
-                        OptionalLong.of(number(property, value.strip(), "a whole number", min, Long.MAX_VALUE / 4)))
-                .orElse(OptionalLong.empty());
+    private OptionalLong retentionMs(Optional<Age> keep) {
+        Optional<RetentionAge> configured = RetentionAge.read(source, ConfigurationException::new);
+        if (configured.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        RetentionAge age = configured.get();
+        keep.filter(least -> age.ms() < least.ms()).ifPresent(least -> {
+            String allowed = least.isForever() ? "no value" : "at least " + age.format(least);
+            throw contradicts(least, age.property(), age.text(), allowed);
+        });
+        return OptionalLong.of(age.ms());
+    }
+
+    /** A retention that contradicts the minimum age is a mistake. */
+    private static ConfigurationException contradicts(Age keep, String property, String value, String allowed) {
+        return new ConfigurationException(property, value, allowed + ", because of " + Keep.describe(keep));
     }
 
     private Path dataDirectory() {

@@ -27,6 +27,8 @@ class NodeRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             keep=90d create-log=false | keep=2160h create-log=false | ''
             create-log=true           | ''                          | ''
+            retention=1h              | retention-ms=3600000        | ''
+            retention=1h              | retention=2h                | retention
             keep=90d                  | keep=forever                | keep
             keep=90d create-log=false | ''                          | keep create-log
             ''                        | keep=90d create-log=false   | keep create-log

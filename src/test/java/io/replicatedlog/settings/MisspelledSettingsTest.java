@@ -28,6 +28,8 @@ class MisspelledSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "REPLICATEDLOG_RETENTION",
+                "REPLICATEDLOG_RETENTION_MS",
                 "REPLICATEDLOG_RETENTION_BYTES",
                 "replicatedlog.retention-bytes",
                 "REPLICATEDLOG_TESTING_API_ENABLED",

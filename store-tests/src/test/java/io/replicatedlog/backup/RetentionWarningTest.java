@@ -3,6 +3,8 @@ package io.replicatedlog.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.RetentionAge;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +18,7 @@ class RetentionWarningTest {
     void shouldShowTheAgeOfEntriesThatRetentionWouldTrim() {
         Content yesterday = content(2, NOW_MS - 49 * HOUR_MS, NOW_MS - 24 * HOUR_MS);
 
-        assertThat(RetentionWarning.of(yesterday, "3600000", NOW_MS))
+        assertThat(RetentionWarning.of(yesterday, retention("", "3600000"), NOW_MS))
                 .get()
                 .asString()
                 .contains("older than 1 h 0 min", "The oldest entry of this backup is 2 d 1 h old, the newest 1 d 0 h");
@@ -26,10 +28,33 @@ class RetentionWarningTest {
     void shouldNotWarnIfRetentionKeepsAllEntries() {
         Content recent = content(2, NOW_MS - HOUR_MS, NOW_MS);
 
-        assertThat(RetentionWarning.of(recent, "3600000", NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(recent, retention("", "3600000"), NOW_MS)).isEmpty();
         assertThat(RetentionWarning.of(recent, null, NOW_MS)).isEmpty();
-        assertThat(RetentionWarning.of(recent, " ", NOW_MS)).isEmpty();
-        assertThat(RetentionWarning.of(content(0, 0, 0), "3600000", NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(recent, retention("", " "), NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(content(0, 0, 0), retention("", "3600000"), NOW_MS)).isEmpty();
+    }
+
+    @Test
+    void shouldNameTheSettingThatApplies() {
+        Content old = content(2, 0, 0);
+
+        assertThat(RetentionWarning.of(old, retention("2d", ""), NOW_MS).orElseThrow())
+                .contains("older than 2 d 0 h (REPLICATEDLOG_RETENTION=2d)");
+        assertThat(RetentionWarning.of(old, retention("", "5000"), NOW_MS).orElseThrow())
+                .contains("older than 5 s (REPLICATEDLOG_RETENTION_MS=5000)");
+    }
+
+    @Test
+    void shouldNotWarnAboutSettingsThatStopTheNode() {
+        Content old = content(2, 0, 0);
+
+        assertThat(RetentionWarning.of(old, retention("6m", ""), NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(old, retention("2d", "5000"), NOW_MS)).isEmpty();
+    }
+
+    private static RetentionAge retention(String age, String ms) {
+        return RetentionAge.ofEnvironment(Map.of("REPLICATEDLOG_RETENTION", age, "REPLICATEDLOG_RETENTION_MS", ms))
+                .orElse(null);
     }
 
     private static Content content(long end, long firstMs, long lastMs) {

@@ -3,6 +3,7 @@ package io.replicatedlog.backup;
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Age;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.RetentionAge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,9 +93,9 @@ public record Archives(Backups reports) {
 
     /**
      * @param backup an archive, or a backup file
-     * @param retentionMs the setting of the node; {@code null} for none
+     * @param retention the setting of the node; {@code null} for none
      */
-    public void restore(Path backup, Range range, Path directory, String retentionMs) throws IOException {
+    public void restore(Path backup, Range range, Path directory, RetentionAge retention) throws IOException {
         reports.reached().accept("no entry was restored");
         Archive archive = Archive.open(backup);
         ArchiveSection section = new ArchiveSection(archive, range, reports.notes());
@@ -113,7 +114,7 @@ public record Archives(Backups reports) {
                 directory,
                 reports.restoring(directory).andThen(section::countBlank));
         section.reportBlank();
-        RetentionWarning.of(restored, retentionMs, System.currentTimeMillis()).ifPresent(reports.notes());
+        RetentionWarning.of(restored, retention, System.currentTimeMillis()).ifPresent(reports.notes());
         reports.restored(directory, restored);
     }
 

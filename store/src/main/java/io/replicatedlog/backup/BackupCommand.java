@@ -1,5 +1,6 @@
 package io.replicatedlog.backup;
 
+import io.replicatedlog.log.RetentionAge;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class BackupCommand {
                 case "check/1" -> backups.check(arguments[1]);
                 case "restore/2" ->
                     backups.restore(
-                            arguments[1], FileNames.path(arguments[2]), System.getenv("REPLICATEDLOG_RETENTION_MS"));
+                            arguments[1], FileNames.path(arguments[2]), RetentionAge.ofEnvironment(System.getenv()).orElse(null));
                 default -> {
                     System.err.println(
                             "Usage: save [" + COMMITTED + "] URL FILE | check FILE | restore FILE DIRECTORY");

@@ -2,6 +2,7 @@ package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
 import io.replicatedlog.log.Records;
+import io.replicatedlog.log.RetentionAge;
 import java.io.BufferedOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -93,9 +94,9 @@ public record Backups(
         }
     }
 
-    /** @param retentionMs the setting of the node; {@code null} for none */
-    public void restore(String file, Path directory, String retentionMs) throws IOException {
-        Consumer<Content> warning = content -> RetentionWarning.of(content, retentionMs, System.currentTimeMillis())
+    /** @param retention the setting of the node; {@code null} for none */
+    public void restore(String file, Path directory, RetentionAge retention) throws IOException {
+        Consumer<Content> warning = content -> RetentionWarning.of(content, retention, System.currentTimeMillis())
                 .ifPresent(notes);
         reached.accept("no entry was restored");
         Consumer<Records> restoring = restoring(directory);

@@ -1,6 +1,7 @@
 package io.replicatedlog.backup;
 
 import io.replicatedlog.backup.BackupFile.Content;
+import io.replicatedlog.log.RetentionAge;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -10,22 +11,21 @@ final class RetentionWarning {
     private RetentionWarning() {}
 
     /**
-     * @param retentionMs the setting; {@code null} or blank for none. An invalid number is ignored here; the node
-     *     refuses to start with it.
+     * @param retention the setting; {@code null} for none
      * @param nowMs in milliseconds since 1970
      * @return empty if retention keeps every entry
      */
-    static Optional<String> of(Content content, String retentionMs, long nowMs) {
-        if (content.isEmpty() || retentionMs == null || !retentionMs.strip().matches("\\d{1,18}")) {
+    static Optional<String> of(Content content, RetentionAge retention, long nowMs) {
+        if (content.isEmpty() || retention == null) {
             return Optional.empty();
         }
-        long keptMs = Long.parseLong(retentionMs.strip());
+        long keptMs = retention.ms();
         long oldestMs = nowMs - content.firstMs();
         if (oldestMs <= keptMs) {
             return Optional.empty();
         }
         return Optional.of("Retention trims entries that are older than " + age(keptMs)
-                + " (REPLICATEDLOG_RETENTION_MS=" + keptMs + "). The oldest entry of this backup is " + age(oldestMs)
+                + " (" + retention.asVariable() + "). The oldest entry of this backup is " + age(oldestMs)
                 + " old, the newest " + age(nowMs - content.lastMs())
                 + ". To keep them, start the nodes with a larger value, or without it");
     }

@@ -9,6 +9,7 @@ import io.replicatedlog.cli.node.ConfiguredNode;
 import io.replicatedlog.cli.node.SystemdUnit;
 import io.replicatedlog.cli.shell.CommandFailure;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.log.RetentionAge;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -20,7 +21,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "restore", description = "Make the data directory of a new log's first node from a backup.")
+@Command(name = "restore", description = "Restore a backup into a data directory, for the first node of a new log.")
 final class RestoreBackup implements Callable<Integer> {
 
     private final Shell shell;
@@ -31,14 +32,14 @@ final class RestoreBackup implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "A file, an archive, or - for standard input.")
     String file;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "DIRECTORY", description = "Empty or missing.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "DIRECTORY", description = "The data directory. It must be empty or not exist yet.")
     Path directory;
 
     @Option(
             names = Main.CONFIG,
             paramLabel = "DIR",
             description =
-                    "In place of DIRECTORY: the data directory of the node that runs with this directory of init.")
+                    "Instead of DIRECTORY, use the data directory set in this node configuration from init.")
     Path config;
 
     @Mixin
@@ -60,11 +61,11 @@ final class RestoreBackup implements Callable<Integer> {
         ConfiguredNode node = config == null
                 ? new ConfiguredNode(directory, shell.environment())
                 : ConfiguredNode.of(config, shell.environment(), SystemdUnit.installed(), shell::note);
-        String retentionMs = node.settings().get("REPLICATEDLOG_RETENTION_MS");
+        RetentionAge retention = RetentionAge.ofEnvironment(node.settings()).orElse(null);
         if (!range.equals(Range.ALL) || Archive.isMeant(file)) {
-            shell.archives(shell::print).restore(FileNames.path(file), range, node.data(), retentionMs);
+            shell.archives(shell::print).restore(FileNames.path(file), range, node.data(), retention);
         } else {
-            shell.backups(file, Shell.IN, shell::print).restore(file, node.data(), retentionMs);
+            shell.backups(file, Shell.IN, shell::print).restore(file, node.data(), retention);
         }
         return 0;
     }

@@ -226,10 +226,11 @@ class ClusterScriptTest {
         assertThat(status).as("another program has the id").containsPattern("node1 .* stopped");
     }
 
-    @Test
-    void shouldRestoreFilesForTheOwnerOnlyAndWarnAboutRetention() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"REPLICATEDLOG_RETENTION=1h", "REPLICATEDLOG_RETENTION_MS=3600000"})
+    void shouldRestoreFilesForTheOwnerOnlyAndWarnAboutRetention(String setting) throws Exception {
         Path backup = Release.values()[0].file("data/full.backup").toAbsolutePath();
-        write("target/liberty/wlp/usr/servers/replicated-log/server.env", "REPLICATEDLOG_RETENTION_MS=3600000\n");
+        write("target/liberty/wlp/usr/servers/replicated-log/server.env", setting + "\n");
 
         Run restore = run("restore", backup.toString());
 

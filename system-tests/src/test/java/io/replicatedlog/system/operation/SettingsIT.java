@@ -193,7 +193,7 @@ class SettingsIT {
     @Test
     void shouldTrimByAgeAndLeaveTheReserveFree() {
         int retentionMs = 3_000;
-        try (LibertyNode forgets = alone("forgets", "REPLICATEDLOG_RETENTION_MS", retentionMs);
+        try (LibertyNode forgets = alone("forgets", "REPLICATEDLOG_RETENTION", retentionMs / 1_000 + "s");
                 LibertyNode full = alone("full", "REPLICATEDLOG_DISK_RESERVE_BYTES", Long.MAX_VALUE / 4)) {
             LogClient client = forgets.awaitReady().client();
             long startNs = System.nanoTime();
@@ -213,7 +213,7 @@ class SettingsIT {
         }
     }
 
-    private static LibertyNode alone(String name, String variable, long value) {
+    private static LibertyNode alone(String name, String variable, Object value) {
         return LibertyCluster.node("settings", name, Map.of(variable, String.valueOf(value)))
                 .launch();
     }

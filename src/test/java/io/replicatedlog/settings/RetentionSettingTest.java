@@ -1,0 +1,55 @@
+package io.replicatedlog.settings;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RetentionSettingTest {
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            1s      | ''      | '' | 1000
+            ' 30d ' | ''      | '' | 2592000000
+            1mo     | ''      | '' | 2678400000
+            1h      | 3600000 | '' | 3600000
+            ''      | 5000    | '' | 5000
+            24h     | ''      | 1d | 86400000
+            """)
+    void shouldReadTheAge(String age, String ms, String keep, long expectedMs) {
+        assertThat(read(age, ms, keep).retentionMs()).hasValue(expectedMs);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            30      | ''      | ''      | with a unit
+            5000    | 5000    | ''      | with a unit
+            6M      | ''      | ''      | with a unit
+            0       | ''      | ''      | above zero
+            0d      | ''      | ''      | above zero
+            -1d     | ''      | ''      | above zero
+            forever | ''      | ''      | leave it unset
+            6m      | ''      | ''      | write 6mo for months, or 360s
+            1h      | 3599999 | ''      | replicatedlog.retention-ms=3599999; remove one
+            1h      | 3600001 | ''      | replicatedlog.retention-ms=3600001; remove one
+            23h     | ''      | 1d      | at least 1d, because of replicatedlog.keep=1d
+            7y      | ''      | forever | no value, because of replicatedlog.keep=forever
+            """)
+    void shouldRejectAnAmbiguousOrConflictingAge(String age, String ms, String keep, String advice) {
+        assertThatThrownBy(() -> read(age, ms, keep))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageStartingWith("replicatedlog.retention is \"" + age + "\"")
+                .hasMessageContaining(advice);
+    }
+
+    private static StorageConfig read(String age, String ms, String keep) {
+        Map<String, String> values =
+                Map.of("replicatedlog.retention", age, "replicatedlog.retention-ms", ms, Keep.PROPERTY, keep);
+        return new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), 1 << 30, type -> false)
+                .read()
+                .storage();
+    }
+}
