@@ -48,24 +48,24 @@ final class AppendLines implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(arity = "0..1", paramLabel = "STREAM", description = "The stream of the entries. Default: none.")
+    @Parameters(arity = "0..1", paramLabel = "STREAM", description = "The stream to append to. Default: none.")
     String stream;
 
     @Option(
             names = "-w",
             paramLabel = "NODES",
-            description = "How many nodes must store a line: majority, all or a number.")
+            description = "The write concern, or how many nodes must store each line: majority, all or a number.")
     String w;
 
     @Option(
             names = "--max-line-bytes",
             paramLabel = "BYTES",
-            description = "The nodes' limit for a message. Default: 1048576.")
+            description = "The maximum message size that the nodes accept. Default: 1048576.")
     int maxLineBytes = 1024 * 1024;
 
     @Option(
             names = "--json",
-            description = "Import the lines of read --json. Each entry keeps its stream, unless STREAM is given.")
+            description = "Import the output of read --json. Each entry keeps its stream, unless STREAM is given.")
     boolean isJson;
 
     AppendLines(Shell shell) {

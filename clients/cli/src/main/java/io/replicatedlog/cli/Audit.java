@@ -12,7 +12,7 @@ import picocli.CommandLine.ParameterException;
 
 @Command(
         name = "audit",
-        description = "Keep signed evidence of the log, and compare the log with it.",
+        description = "Keep signed evidence of the log, and use it to detect tampering.",
         subcommands = {InitEvidence.class, SealLog.class, VerifyLog.class, ProveEntry.class, CheckReceipt.class})
 final class Audit {
 

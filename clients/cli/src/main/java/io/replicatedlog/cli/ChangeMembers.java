@@ -23,8 +23,8 @@ final class ChangeMembers {
         this.shell = shell;
     }
 
-    @Command(name = "add", description = "Add a running node, and wait until it has the log and is a member.")
-    void add(@Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "Its URL.") String node)
+    @Command(name = "add", description = "Add a running node, and wait until it has caught up and is a member.")
+    void add(@Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "The node's URL.") String node)
             throws InterruptedException {
         String url = connection.url(node);
         new AdminCalls(shell, connection)
@@ -32,8 +32,8 @@ final class ChangeMembers {
         shell.print(url + " is a member");
     }
 
-    @Command(name = "remove", description = "Remove a node, and wait until a majority has stored that.")
-    void remove(@Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "Its URL.") String node)
+    @Command(name = "remove", description = "Remove a node, and wait until a majority has stored the change.")
+    void remove(@Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "The node's URL.") String node)
             throws InterruptedException {
         String url = connection.url(node);
         new AdminCalls(shell, connection)

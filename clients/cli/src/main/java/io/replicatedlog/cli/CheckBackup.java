@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "check", description = "Check every byte of a backup.")
+@Command(name = "check", description = "Verify every byte of a backup.")
 final class CheckBackup implements Callable<Integer> {
 
     private final Shell shell;

@@ -54,7 +54,7 @@ final class Consume implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The consumer.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The consumer's name.")
     String name;
 
     @Parameters(index = "1", paramLabel = "STREAMS", description = "A stream, or a prefix and *.")
@@ -63,13 +63,13 @@ final class Consume implements Callable<Integer> {
     @Parameters(
             index = "2..*",
             paramLabel = "PROGRAM",
-            description = "After --: a program and its arguments. It reads the message; status 0 means handled.")
+            description = "After --: a program and its arguments. It reads the message; exit status 0 means handled.")
     List<String> program = new ArrayList<>();
 
     @Option(
             names = "--post",
             paramLabel = "URL",
-            description = "Send each entry there as a CloudEvent; 2xx means handled.")
+            description = "POST each entry to this webhook as a CloudEvent; 2xx means handled.")
     String post;
 
     @Option(
@@ -81,7 +81,7 @@ final class Consume implements Callable<Integer> {
     @Option(
             names = "--post-cacert",
             paramLabel = "FILE",
-            description = "The authorities to trust for --post, as PEM. Default: those of Java.")
+            description = "The CA certificates to trust for --post, as PEM. Default: Java's trust store.")
     Path postAuthorities;
 
     @Option(
@@ -95,13 +95,14 @@ final class Consume implements Callable<Integer> {
             paramLabel = "STATUS",
             split = ",",
             description =
-                    "Statuses of the service or the program that mean an outage, and count as no attempt. 429 and 503 always do.")
+                    "HTTP or exit statuses that mean the handler is unavailable, as 429 and 503 always do."
+                    + " They do not count towards --attempts.")
     List<Integer> waitOn = new ArrayList<>();
 
     @Option(
             names = "--parallel",
             paramLabel = "N",
-            description = "Handle up to this many streams at once, each in its order. Default: 1.")
+            description = "Handle up to this many streams at once, keeping the order within each. Default: 1.")
     int parallel = 1;
 
     @Option(
@@ -113,14 +114,15 @@ final class Consume implements Callable<Integer> {
     @Option(
             names = "--attempts",
             paramLabel = "N",
-            description = "Set an entry aside in failed:NAME after this many attempts. Default: no limit.")
+            description = "Move an entry to the dead-letter stream failed:NAME after this many attempts. Default: no limit.")
     int attempts = Integer.MAX_VALUE;
 
     @Option(
             names = "--pause-after",
             paramLabel = "N",
             description =
-                    "After this many entries in a row are set aside, treat further failures as an outage. Default: no limit.")
+                    "After this many entries in a row are dead-lettered, treat further failures as an"
+                    + " outage. Default: no limit.")
     int pauseAfter = Integer.MAX_VALUE;
 
     @Option(
@@ -131,10 +133,10 @@ final class Consume implements Callable<Integer> {
 
     @Option(
             names = "--erasures",
-            description = "Also pass on the erasures of these streams, in order with the entries.")
+            description = "Also deliver the erasures of these streams, in order with the entries.")
     boolean hasErasures;
 
-    @Option(names = "--handler-timeout", paramLabel = "SECONDS", description = "The limit of one attempt. Default: 60.")
+    @Option(names = "--handler-timeout", paramLabel = "SECONDS", description = "The timeout for each attempt. Default: 60.")
     int handlerSeconds = 60;
 
     @Option(
@@ -146,13 +148,14 @@ final class Consume implements Callable<Integer> {
     @Option(
             names = "--position-period",
             paramLabel = "SECONDS",
-            description = "With little work, store the position this often. Default: 7; with --until-end, 1.")
+            description = "How often to checkpoint the position when traffic is low. Default: 7; with --until-end, 1.")
     Integer periodSeconds;
 
     @Option(
             names = "--until-end",
             description =
-                    "End once the entries that the log has at the start are handled or set aside. Fails after an outage of --timeout.")
+                    "Exit once every entry that existed at startup is handled or dead-lettered. Fails if an"
+                    + " outage outlasts --timeout.")
     boolean isUntilEnd;
 
     Consume(Shell shell) {

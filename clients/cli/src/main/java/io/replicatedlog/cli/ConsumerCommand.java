@@ -23,7 +23,7 @@ abstract class ConsumerCommand implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "The consumer.")
+    @Parameters(index = "0", paramLabel = "NAME", description = "The consumer's name.")
     String name;
 
     ConsumerCommand(Shell shell) {

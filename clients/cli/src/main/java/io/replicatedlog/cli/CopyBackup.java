@@ -29,10 +29,10 @@ final class CopyBackup implements Callable<Integer> {
     @Mixin
     RangeOptions entries;
 
-    @Option(names = "--accept-gap", description = "Continue although BACKUP starts behind the end of ARCHIVE.")
+    @Option(names = "--accept-gap", description = "Continue although BACKUP starts after the end of ARCHIVE.")
     boolean isGapAccepted;
 
-    @Option(names = "--accept-erased", description = "Continue although ARCHIVE has messages that BACKUP erases.")
+    @Option(names = "--accept-erased", description = "Continue although ARCHIVE contains messages that BACKUP erases.")
     boolean isErasedAccepted;
 
     @Option(

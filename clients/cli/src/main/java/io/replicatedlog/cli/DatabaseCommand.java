@@ -33,7 +33,8 @@ abstract class DatabaseCommand implements Callable<Integer> {
     @Option(
             names = "--database",
             paramLabel = "URL",
-            description = "As for psql: postgresql://user@host:5432/name. Default: PGHOST, PGDATABASE and so on.")
+            description = "The connection URL, as for psql: postgresql://user@host:5432/name. Default: PGHOST,"
+                    + " PGDATABASE and so on.")
     String url = "";
 
     @Option(names = "--print-schema", description = "Only print the SQL that creates the tables, for a migration.")
@@ -45,7 +46,7 @@ abstract class DatabaseCommand implements Callable<Integer> {
     @Option(names = "--create", description = "First create the tables, if they are missing. Empty ones start over.")
     boolean creates;
 
-    @Option(names = "--once", description = "End when nothing is left to do, or at the first outage.")
+    @Option(names = "--once", description = "Exit when nothing is left to do, or at the first outage.")
     boolean isOnce;
 
     DatabaseCommand(Shell shell) {

@@ -8,7 +8,7 @@ import io.replicatedlog.log.StreamName;
 import jakarta.json.JsonObject;
 import picocli.CommandLine.Command;
 
-@Command(name = "delete", description = "Remove a consumer from lists and metrics, and end its running instances.")
+@Command(name = "delete", description = "Remove a consumer from lists and metrics, and stop its running instances.")
 final class DeleteConsumer extends ConsumerCommand {
 
     DeleteConsumer(Shell shell) {

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "dismiss",
-        description = "Accept that a consumer's failed and lost entries stay unhandled. This ends their alerts.")
+        description = "Accept that a consumer's failed and lost entries stay unhandled. This clears their alerts.")
 final class DismissConsumer extends ConsumerCommand {
 
     @Parameters(

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-@Command(name = "erase", description = "Erase the messages of a stream or a prefix, or one message.")
+@Command(name = "erase", description = "Erase one message, or those of a stream or prefix, for example for a GDPR request.")
 final class Erase implements Callable<Integer> {
 
     private static final String NOTHING_ERASED = "nothing was erased";
@@ -82,10 +82,10 @@ final class Erase implements Callable<Integer> {
             names = "--reason",
             paramLabel = "TEXT",
             converter = StoredText.class,
-            description = "Stays in the log, and cannot be erased.")
+            description = "Why you are erasing. This text stays in the log and cannot be erased.")
     String reason = "";
 
-    @Option(names = "--trimmed", description = "Also if only an archive still has the messages. Not with --until.")
+    @Option(names = "--trimmed", description = "Erase even if the messages remain only in an archive. Cannot be combined with --until.")
     boolean mayBeTrimmed;
 
     @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")
@@ -99,7 +99,7 @@ final class Erase implements Callable<Integer> {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask on a terminal.")
+            description = "Do not ask for confirmation.")
     boolean isConfirmed;
 
     Erase(Shell shell) {

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "init", description = "Make the certificates, keys and settings for nodes with TLS and tokens.")
+@Command(name = "init", description = "Generate the certificates, keys and settings for a cluster with TLS and tokens.")
 final class InitCluster implements Callable<Integer> {
 
     private final Shell shell;
@@ -37,7 +37,7 @@ final class InitCluster implements Callable<Integer> {
             description = "All nodes of a new log, comma-separated, like https://n1:8443.")
     String nodes;
 
-    @Option(names = "--add", paramLabel = "URL", description = "Make the directory of one more node.")
+    @Option(names = "--add", paramLabel = "URL", description = "Generate the configuration directory for an additional node.")
     String added;
 
     @Option(names = "--renew", paramLabel = "URLS", description = "Replace the certificates of these nodes.")

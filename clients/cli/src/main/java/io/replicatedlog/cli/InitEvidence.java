@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "init", description = "Make a private key and empty evidence. Prints the public verifier key.")
+@Command(name = "init", description = "Create a private key and empty evidence. Prints the public verifier key.")
 final class InitEvidence implements Callable<Integer> {
 
     private final Shell shell;

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "token", description = "Print a token for the nodes of init. Its id goes to standard error.")
+@Command(name = "token", description = "Issue an access token for a cluster set up with init. Its id goes to standard error.")
 final class IssueToken implements Callable<Integer> {
 
     private static final int MAX_NAME_BYTES = 256;
@@ -52,14 +52,14 @@ final class IssueToken implements Callable<Integer> {
     @Parameters(paramLabel = "NAME", description = "The name of the service or person. Each entry records it.")
     String name;
 
-    @Option(names = "--from", required = true, paramLabel = "DIR", description = "The directory of init.")
+    @Option(names = "--from", required = true, paramLabel = "DIR", description = "The directory that init created.")
     Path directory;
 
     @Option(
             names = "--valid",
             required = true,
             paramLabel = "TIME",
-            description = "The lifetime, like 90d, 12h or 30m.")
+            description = "How long until the token expires, like 90d, 12h or 30m.")
     String lifetime;
 
     @Option(
@@ -77,7 +77,7 @@ final class IssueToken implements Callable<Integer> {
     @Option(names = "--erase", paramLabel = "STREAM", description = "May erase this stream, or prefix.")
     List<String> erased = new ArrayList<>();
 
-    @Option(names = "--write-all", description = "May append anywhere, also without a stream.")
+    @Option(names = "--write-all", description = "May append anywhere, even without a stream.")
     boolean writesAll;
 
     @Option(names = "--read-all", description = "May read the whole log.")
@@ -98,8 +98,8 @@ final class IssueToken implements Callable<Integer> {
             help = true,
             paramLabel = "FILE",
             description =
-                    "Make no token; show the name, id, roles and end of the one in this file, or - for standard input."
-                            + " Needs no other argument.")
+                    "Instead of issuing a token, show the name, id, roles and expiry of the one in this file"
+                    + " (- for standard input). Needs no other argument.")
     Path shown;
 
     IssueToken(Shell shell) {

@@ -25,7 +25,7 @@ final class ListStreams implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "The beginning of the names.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "Only streams whose names start with this prefix.")
     String prefix = "";
 
     @Option(names = "--json", description = "Write each stream as a JSON object.")

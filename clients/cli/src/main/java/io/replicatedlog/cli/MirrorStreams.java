@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "mirror", description = "Keep streams as a table of PostgreSQL, without their erased entries.")
+@Command(name = "mirror", description = "Mirror streams into a PostgreSQL table, without their erased entries.")
 final class MirrorStreams extends DatabaseCommand {
 
     @Parameters(index = "0", paramLabel = "NAME", description = "The table.")
@@ -33,7 +33,7 @@ final class MirrorStreams extends DatabaseCommand {
     @Option(
             names = "--consumer",
             paramLabel = "NAME",
-            description = "The name among the consumers. Default: that of the table.")
+            description = "The mirror's consumer name. Default: the table's name.")
     String consumer;
 
     @Option(names = "--rebuild", description = "First read the log again, and correct the table in one transaction.")
@@ -50,7 +50,7 @@ final class MirrorStreams extends DatabaseCommand {
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask on a terminal before a rebuild deletes rows.")
+            description = "Do not ask for confirmation before a rebuild deletes rows.")
     boolean isConfirmed;
 
     MirrorStreams(Shell shell) {

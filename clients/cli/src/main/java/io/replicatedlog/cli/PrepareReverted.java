@@ -22,7 +22,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "reverted",
-        description = "Prepare a stopped node's data directory that is an old copy, such as a snapshot.")
+        description = "Prepare a stopped node's data directory after a rollback to a snapshot or another old copy.")
 final class PrepareReverted implements Callable<Integer> {
     private final Shell shell;
 
@@ -34,13 +34,15 @@ final class PrepareReverted implements Callable<Integer> {
 
     @Option(
             names = "--refill",
-            description = "Most nodes were not reverted. This node does not vote until they have refilled it.")
+            description = "Resync this node, if most nodes were not rolled back. It does not vote until the resync"
+                    + " is complete.")
     boolean refills;
 
     @Option(
             names = "--new-log",
             description =
-                    "Begin a log with a new id from these entries, as restore does. For the first node; the others start empty.")
+                    "Bootstrap a log with a new id from these entries, as restore does. For the first node;"
+                    + " the others start empty.")
     boolean beginsNewLog;
 
     PrepareReverted(Shell shell) {

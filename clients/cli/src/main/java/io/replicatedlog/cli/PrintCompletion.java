@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-@Command(name = "completion", description = "Write the completion for bash: eval \"$(replicated-log completion)\"")
+@Command(name = "completion", description = "Print tab completion for bash: eval \"$(replicated-log completion)\"")
 final class PrintCompletion implements Callable<Integer> {
 
     private final Shell shell;

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "promote", description = "Make a member the primary.")
+@Command(name = "promote", description = "Make a member the primary (leader).")
 final class Promote implements Callable<Integer> {
 
     private final Shell shell;
@@ -20,7 +20,7 @@ final class Promote implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(paramLabel = "NODE", description = "Its URL, as status shows it.")
+    @Parameters(paramLabel = "NODE", description = "The node's URL, as status shows it.")
     String node;
 
     Promote(Shell shell) {

@@ -16,7 +16,7 @@ final class ProveEntry implements Callable<Integer> {
 
     private final Shell shell;
 
-    @Parameters(index = "0", paramLabel = "EVIDENCE", description = "The directory of audit init.")
+    @Parameters(index = "0", paramLabel = "EVIDENCE", description = "The directory that audit init created.")
     Path directory;
 
     @Parameters(index = "1", paramLabel = "OFFSET", description = "The entry. If it was sealed twice, the newer one.")

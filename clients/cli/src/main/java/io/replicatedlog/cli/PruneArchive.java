@@ -22,15 +22,15 @@ final class PruneArchive implements Callable<Integer> {
             names = "--keep",
             required = true,
             paramLabel = "AGE",
-            description = "Keep each part that has a younger entry, like 6mo or 7y.")
+            description = "Keep each part that contains an entry younger than this, like 6mo or 7y.")
     Age keep;
 
-    @Option(names = "--dry-run", description = "Only say what would be deleted.")
+    @Option(names = "--dry-run", description = "Only show what would be deleted.")
     boolean isDryRun;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask on a terminal.")
+            description = "Do not ask for confirmation.")
     boolean isConfirmed;
 
     PruneArchive(Shell shell) {

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "read",
-        description = "Write the committed messages, one on each line; find entries, or export them for a spreadsheet.",
+        description = "Print committed messages, one per line. You can also search them, or export them as CSV.",
         sortOptions = false,
         footer = {
             "%nExamples:",
@@ -83,7 +83,7 @@ final class ReadEntries implements Callable<Integer> {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Wait for new entries, and never end.")
+            description = "Keep waiting for new entries, like tail -f.")
     boolean isFollowing;
 
     @Mixin
@@ -95,10 +95,10 @@ final class ReadEntries implements Callable<Integer> {
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "linearizable (default), or committed, which needs no majority.")
+            description = "The read consistency: linearizable (default), or committed, which needs no majority.")
     ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
-    @Option(names = "--backup", paramLabel = "FILE", description = "Read this backup file or archive, and no node.")
+    @Option(names = "--backup", paramLabel = "FILE", description = "Read this backup file or archive instead of the cluster.")
     Path backup;
 
     @Mixin

@@ -15,20 +15,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "outbox", description = "Append the rows of a table of PostgreSQL to the log, exactly once.")
+@Command(name = "outbox", description = "Relay the rows of a PostgreSQL outbox table to the log, exactly once.")
 final class RelayOutbox extends DatabaseCommand {
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "Names the stream of receipts, outbox:NAME.")
     String name = "";
 
-    @Option(names = "--table", paramLabel = "TABLE", description = "Default: outbox.")
+    @Option(names = "--table", paramLabel = "TABLE", description = "The outbox table. Default: outbox.")
     String table = "outbox";
 
     @Option(
             names = "--keep",
             converter = AgeOption.ToKeep.class,
             paramLabel = "AGE",
-            description = "How long a sent row stays, for a restore of the log. Default: 7d.")
+            description = "How long to keep sent rows, in case you restore the log. Default: 7d.")
     Age keep = Age.of("7d");
 
     @Option(
@@ -42,7 +42,7 @@ final class RelayOutbox extends DatabaseCommand {
 
     @Option(
             names = "--move-pin",
-            description = "Tie the tables to this database, which has replaced theirs. Implies --once.")
+            description = "Tie the tables to this database, after it has replaced the original one. Implies --once.")
     boolean movesPin;
 
     RelayOutbox(Shell shell) {

@@ -9,7 +9,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "retry", description = "Deliver the entries that a consumer has set aside again.")
+@Command(name = "retry", description = "Redeliver a consumer's dead-lettered entries.")
 final class RetryConsumer extends ConsumerCommand {
 
     @Parameters(index = "1..*", paramLabel = "OFFSET", description = "Only these failed entries. Default: all.")

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rewind",
         description =
-                "Move the position of a consumer, also while it runs, and raise its generation. To skip one entry, use set-aside.")
+                "Move a consumer's position to replay or skip entries, even while it runs, and increment"
+                    + " its generation. To skip one entry, use set-aside.")
 final class RewindConsumer extends ConsumerCommand {
 
     private static final String ROUTE = "/rewind";
@@ -45,12 +46,12 @@ final class RewindConsumer extends ConsumerCommand {
 
     @Option(
             names = "--dry-run",
-            description = "Change nothing, and say how many unhandled entries the rewind would pass.")
+            description = "Only show how many unhandled entries the rewind would skip.")
     boolean isDryRun;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask on a terminal before passing unhandled entries.")
+            description = "Do not ask for confirmation before skipping unhandled entries.")
     boolean isConfirmed;
 
     RewindConsumer(Shell shell) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "dev",
-        description = "Run one node for development and tests, and print its URL. Its entries end with it.")
+        description = "Run a development node and print its URL. Its entries are deleted when it stops.")
 final class RunDevelopmentNode implements Callable<Integer> {
 
     private static final int MAX_PORT = 65_535;
@@ -24,17 +24,18 @@ final class RunDevelopmentNode implements Callable<Integer> {
     @Spec
     CommandSpec command;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "0 for a free one. Default: 8080.")
+    @Option(names = "--port", paramLabel = "PORT", description = "The port to listen on; 0 picks a free one. Default: 8080.")
     int port = 8080;
 
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
             description =
-                    "Where the node listens. Whoever reaches the node can delete its entries. Default: REPLICATEDLOG_DEV_HOST, or 127.0.0.1.")
+                    "The address to listen on. Anyone who can reach the node can delete its entries."
+                    + " Default: REPLICATEDLOG_DEV_HOST, or 127.0.0.1.")
     String host;
 
-    @Option(names = "--until-eof", description = "End when the standard input ends, as it does with the caller.")
+    @Option(names = "--until-eof", description = "Stop when standard input closes, for example because the parent process exits.")
     boolean endsWithInput;
 
     RunDevelopmentNode(Shell shell) {

@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "backup", description = "Back up the log while it runs. Extends an existing file or archive.")
+@Command(name = "backup", description = "Back up the log while it runs. An existing file or archive is extended incrementally.")
 final class SaveBackup implements Callable<Integer> {
 
     private static final long MIN_PAUSE_MS = 1_000;
@@ -40,27 +40,27 @@ final class SaveBackup implements Callable<Integer> {
     @Option(
             names = "--level",
             paramLabel = "LEVEL",
-            description = "linearizable (default), or committed, which needs no majority.")
+            description = "The read consistency: linearizable (default), or committed, which needs no majority.")
     ReadLevel level = ReadLevel.LINEARIZABLE;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Extend an archive again and again, and wait for nodes that stop answering.")
+            description = "Back up to an archive continuously, and wait for unavailable nodes.")
     boolean isFollowing;
 
-    @Option(names = "--every", paramLabel = "AGE", description = "The pause of --follow, like 10s or 1h. Default: 5m.")
+    @Option(names = "--every", paramLabel = "AGE", description = "The pause between backups with --follow, like 10s or 1h. Default: 5m.")
     Age every = Age.of("5m");
 
     @Option(
             names = "--accept-gap",
-            description = "Continue an archive although entries were trimmed before it had them.")
+            description = "Continue an archive although entries were trimmed before they were archived.")
     boolean isGapAccepted;
 
     @Option(
             names = "--keep",
             converter = AgeOption.ToKeepOrForever.class,
             paramLabel = "AGE",
-            description = "The archive remembers this age, like 7y or forever, and prune refuses a shorter one.")
+            description = "Store a minimum age in the archive, like 7y or forever. prune then rejects a shorter one.")
     Age keep;
 
     SaveBackup(Shell shell) {

@@ -40,7 +40,7 @@ final class SealLog implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(paramLabel = "EVIDENCE", description = "The directory of audit init.")
+    @Parameters(paramLabel = "EVIDENCE", description = "The directory that audit init created.")
     Path directory;
 
     @Option(names = "--key", required = true, paramLabel = "FILE", description = "The private key.")
@@ -48,7 +48,7 @@ final class SealLog implements Callable<Integer> {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "Seal new entries every second, and wait for nodes that stop answering.")
+            description = "Seal new entries every second, and wait for unavailable nodes.")
     boolean isFollowing;
 
     @Option(names = "--accept-gap", description = "Continue although entries were trimmed before they were sealed.")

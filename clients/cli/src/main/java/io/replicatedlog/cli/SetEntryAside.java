@@ -10,10 +10,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set-aside",
         description =
-                "Let a consumer continue without one entry, and keep that entry for a retry. Later entries of its stream overtake it.")
+                "Move an entry to the dead-letter stream, so that the consumer continues. You can retry"
+                    + " it, but later entries of its stream overtake it.")
 final class SetEntryAside extends ConsumerCommand {
 
-    @Parameters(index = "1", paramLabel = "OFFSET", description = "The entry, as consumers show names it.")
+    @Parameters(index = "1", paramLabel = "OFFSET", description = "The entry's offset, from consumers show.")
     long offset;
 
     SetEntryAside(Shell shell) {

@@ -20,7 +20,7 @@ final class ShowConsumer extends ConsumerCommand {
     @Option(names = "--from", paramLabel = "RECORD", description = "Continue a long list of failed entries here.")
     long from;
 
-    @Option(names = "--json", description = "Write the answer of the HTTP API.")
+    @Option(names = "--json", description = "Print the HTTP API's JSON response.")
     boolean isJson;
 
     ShowConsumer(Shell shell) {

@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description =
-                "Show the nodes, and name consumers with a problem. Fails if the log accepts no appends, or a node has diverged.")
+                "Show the state of the nodes, and any consumers with a problem. Fails if the log accepts"
+                    + " no appends, or a node has diverged.")
 final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";
@@ -38,7 +39,7 @@ final class ShowStatus implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Option(names = "--json", description = "Write the answer of the primary to GET /api/v1/cluster.")
+    @Option(names = "--json", description = "Print the primary's response to GET /api/v1/cluster.")
     boolean isJson;
 
     ShowStatus(Shell shell) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "trim", description = "Delete the entries before an offset, or the old ones that an archive has.")
+@Command(name = "trim", description = "Delete the entries before an offset, or old entries that are already archived.")
 final class Trim implements Callable<Integer> {
 
     private static final String NOTHING_DELETED = "nothing was deleted";
@@ -45,18 +45,18 @@ final class Trim implements Callable<Integer> {
     @Option(
             names = "--archived",
             paramLabel = "ARCHIVE",
-            description = "Delete only entries that this archive has intact.")
+            description = "Delete only entries that are intact in this archive.")
     Path archive;
 
-    @Option(names = "--keep", paramLabel = "AGE", description = "With --archived: keep younger entries, like 30d.")
+    @Option(names = "--keep", paramLabel = "AGE", description = "With --archived: keep entries younger than this, like 30d.")
     Age keep;
 
-    @Option(names = "--dry-run", description = "Only say what would be deleted.")
+    @Option(names = "--dry-run", description = "Only show what would be deleted.")
     boolean isDryRun;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask on a terminal.")
+            description = "Do not ask for confirmation.")
     boolean isConfirmed;
 
     Trim(Shell shell) {

@@ -67,10 +67,10 @@ final class VerifyLog implements Callable<Integer> {
     @Mixin
     Connection connection;
 
-    @Parameters(paramLabel = "EVIDENCE", description = "The directory of audit init.")
+    @Parameters(paramLabel = "EVIDENCE", description = "The directory that audit init created.")
     Path directory;
 
-    @Option(names = "--backup", paramLabel = "FILE", description = "Compare this backup file or archive, and no node.")
+    @Option(names = "--backup", paramLabel = "FILE", description = "Compare this backup file or archive instead of the cluster.")
     Path backup;
 
     @Option(
@@ -84,14 +84,14 @@ final class VerifyLog implements Callable<Integer> {
             names = "--streams",
             paramLabel = "STREAMS",
             split = ",",
-            description = "Check only these streams or prefixes. Default: all that the evidence has.")
+            description = "Check only these streams or prefixes. Default: all that the evidence covers.")
     List<String> streams = new ArrayList<>();
 
     @Option(
             names = "--accept-erasure",
             paramLabel = "OFFSET",
             split = ",",
-            description = "Allow that this erasure came before --keep.")
+            description = "Accept this erasure even though it erased entries younger than --keep.")
     List<Long> acceptedErasures = new ArrayList<>();
 
     @Spec
@@ -115,8 +115,8 @@ final class VerifyLog implements Callable<Integer> {
     @Option(
             names = "--difference-status",
             paramLabel = "STATUS",
-            description = "Exit with this status, from 4 to 125, for each finding but an overdue seal."
-                    + " Java itself exits with 1 if it cannot start.")
+            description = "Exit with this status, from 4 to 125, for any finding except an overdue seal. Java"
+                    + " itself exits with 1 if it cannot start.")
     int differenceStatus = FINDING;
 
     /** Tests the time of an unsealed entry; empty without {@code --sealed-within}. */

@@ -20,11 +20,11 @@ class CommandReferenceTest {
     private static final List<String> CONNECTION = List.of("--url", "--token-file", "--cacert", "--timeout");
 
     private static final String HEAD = """
-            # Reference of the commands
+            # Command reference
 
             <!-- CommandReferenceTest makes this page from the commands. Change their help, and run it with -Dreference.rewrite. -->
 
-            This page has every argument and option, as `replicated-log COMMAND --help` shows them. [Command line](../start/command-line.md) has examples and exit statuses.
+            This page lists every argument and option, as `replicated-log COMMAND --help` shows them. For examples and exit statuses, see [Command line](../start/command-line.md).
             """;
 
     @Test
@@ -61,7 +61,7 @@ class CommandReferenceTest {
                         command.parent().parent() == null ? "##" : "###",
                         Sandbox.name(command),
                         markdown(command.usageMessage().description()),
-                        callsNodes ? " Takes [the options to reach the nodes](../start/command-line.md#reach-the-nodes)." : "",
+                        callsNodes ? " Accepts the [connection options](../start/command-line.md#reach-the-nodes)." : "",
                         rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + rows);
     }
 

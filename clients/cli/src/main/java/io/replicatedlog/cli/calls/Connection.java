@@ -55,7 +55,7 @@ public final class Connection {
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "The authorities to trust, as PEM. Default: REPLICATEDLOG_CACERT, or those of Java.")
+            description = "The CA certificates to trust, as PEM. Default: REPLICATEDLOG_CACERT, or Java's trust store.")
     Path authorities;
 
     @Option(

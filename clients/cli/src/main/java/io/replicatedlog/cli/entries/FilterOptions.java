@@ -17,7 +17,8 @@ public final class FilterOptions {
             paramLabel = "PATH=VALUE",
             converter = StoredText.class,
             description =
-                    "Only entries whose JSON has this value, such as type=refunded or customer.id=17. All of them must hold.")
+                    "Only entries whose JSON has this value, such as type=refunded or customer.id=17. If you"
+                    + " repeat the option, all conditions must match.")
     List<String> where = new ArrayList<>();
 
     @Option(
@@ -25,19 +26,20 @@ public final class FilterOptions {
             paramLabel = "TEXT",
             converter = StoredText.class,
             description =
-                    "Only entries whose message has this text anywhere, such as an address or an id. Capital letters count, unless you add --ignore-case.")
+                    "Only entries whose message contains this text, such as an address or an id."
+                    + " Case-sensitive, unless you add --ignore-case.")
     List<String> contains = new ArrayList<>();
 
     @Option(
             names = "--by",
             paramLabel = "WRITER",
             converter = StoredText.class,
-            description = "Only entries of this service: the name in its token.")
+            description = "Only entries written by this service, as named in its token.")
     String by;
 
     @Option(
             names = {"-i", "--ignore-case"},
-            description = "For --where and --contains: treat capital and small letters alike.")
+            description = "Make --where and --contains case-insensitive.")
     boolean ignoresCase;
 
     /** @throws IllegalArgumentException for a malformed condition */

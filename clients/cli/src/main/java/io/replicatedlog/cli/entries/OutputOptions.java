@@ -14,10 +14,10 @@ import picocli.CommandLine.Option;
 /** The options that choose how entries are written. */
 public final class OutputOptions {
 
-    @Option(names = "--table", description = "Show offset, local time, stream, writer and message, for a person.")
+    @Option(names = "--table", description = "Print a table of offset, local time, stream, writer and message.")
     boolean isTable;
 
-    @Option(names = "--csv", description = "Write those columns for a spreadsheet program, in UTF-8.")
+    @Option(names = "--csv", description = "Print the columns of --table as CSV in UTF-8, for a spreadsheet.")
     boolean isCsv;
 
     @Option(
@@ -39,7 +39,7 @@ public final class OutputOptions {
             description = "Write each entry as a JSON object, with its offset, time, stream and writer.")
     boolean isJson;
 
-    @Option(names = "--as-json", description = "As --json, but a message that is JSON becomes the member data.")
+    @Option(names = "--as-json", description = "Like --json, but embed JSON messages in the data field.")
     boolean hasData;
 
     /** @throws IllegalArgumentException if the options contradict each other, or a field is no path */

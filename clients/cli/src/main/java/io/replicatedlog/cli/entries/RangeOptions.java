@@ -16,14 +16,14 @@ public final class RangeOptions {
     @Spec(Spec.Target.MIXEE)
     CommandSpec command;
 
-    @Option(names = "--from", paramLabel = "OFFSET", description = "The first entry.")
+    @Option(names = "--from", paramLabel = "OFFSET", description = "The first entry to include.")
     Long from;
 
     @Option(
             names = "--until",
             paramLabel = "OFFSET|TIME",
             description =
-                    "End before this offset or time, and so without later erasures. A time: " + Moments.FORMS + ".")
+                    "Stop before this offset or point in time, which also omits later erasures. A time: " + Moments.FORMS + ".")
     String until;
 
     public Range range(Shell shell) {
