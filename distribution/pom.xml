@@ -57,12 +57,6 @@
           <recompileDependencies>false</recompileDependencies>
           <serverStartTimeout>600</serverStartTimeout>
           <verifyTimeout>600</verifyTimeout>
-          <!-- The same for the plugin's search for features, which reads no system properties. -->
-          <bootstrapProperties>
-            <env_TLS>off</env_TLS>
-            <env_TELEMETRY>off</env_TELEMETRY>
-            <env_CORS>off</env_CORS>
-          </bootstrapProperties>
         </configuration>
         <executions>
           <!-- The runtime has every feature, but dev mode ignores skipInstallFeature at its first start. -->

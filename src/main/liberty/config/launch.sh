@@ -77,10 +77,9 @@ if [ -e "$SERVER_CONFIG_DIR/apps/replicated-log.war.xml" ]; then
   export LIBERTY_DEV_MODE=true
 else
   export UPDATE_TRIGGER="${UPDATE_TRIGGER:-disabled}"
-  # The server would close its own archives and the application's, and then need a free descriptor to load a class.
+  # The server would close the application's archives after a moment, and then need a free descriptor to load a class.
   # These times are about ten years, in nanoseconds.
-  JVM_ARGS="-Dosgi.bundlefile.limit=0 ${JVM_ARGS-}"
-  JVM_ARGS="-Dzip.reaper.quick.pend.min=280000000000000000 -Dzip.reaper.quick.pend.max=290000000000000000 $JVM_ARGS"
+  JVM_ARGS="-Dzip.reaper.quick.pend.min=280000000000000000 -Dzip.reaper.quick.pend.max=290000000000000000 ${JVM_ARGS-}"
   JVM_ARGS="-Dzip.reaper.slow.pend.min=300000000000000000 -Dzip.reaper.slow.pend.max=310000000000000000 $JVM_ARGS"
 fi
 
