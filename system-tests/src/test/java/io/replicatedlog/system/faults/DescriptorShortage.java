@@ -23,7 +23,7 @@ public final class DescriptorShortage implements AutoCloseable {
     private final List<Socket> idle = new ArrayList<>();
 
     public DescriptorShortage(LibertyNode node) {
-        pid = node.pid();
+        pid = node.awaitReady().pid(); // an earlier fault may have restarted it
         URI url = URI.create(node.url());
         try (Stream<String> limits = Files.lines(Path.of("/proc/" + pid + "/limits"))) {
             limit = limits.filter(line -> line.startsWith("Max open files"))
