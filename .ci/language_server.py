@@ -43,13 +43,16 @@ class Connection:
         return message
 
     def wait(self, is_done: Callable[[Message], bool]) -> None:
-        while not is_done(message := self.receive()):
+        while True:
+            message = self.receive()
             if message.get("method") == "textDocument/publishDiagnostics":
                 found = [one for one in message["params"]["diagnostics"] if one["severity"] == ERROR]
                 file = message["params"]["uri"]
                 self.errors[file] = [f"{one['range']['start']['line'] + 1}: {one['message']}" for one in found]
             elif "method" in message and "id" in message:
                 self.send(id=message["id"], result=None)
+            if is_done(message):
+                return
 
     def call(self, method: str, params: Any) -> None:
         self.send(id=method, method=method, params=params)
@@ -69,6 +72,9 @@ def errors_in(project: Path, installation: Path) -> list[str]:
         connection.send(method="initialized", params={})
         connection.wait(lambda one: one.get("method") == "language/status" and one["params"]["type"] == "ServiceReady")
         connection.call("java/buildWorkspace", False)
+        while not any(PLANTED in uri and errors for uri, errors in connection.errors.items()):
+            connection.wait(lambda _: True)  # the import continues after the server has said that it is ready
+        connection.call("java/buildWorkspace", False)
         return [f"{uri.split(str(project))[-1]}:{error}" for uri, errors in connection.errors.items() for error in errors]
     finally:
         os.killpg(server.pid, signal.SIGKILL)
@@ -85,7 +91,7 @@ def main(installation: Path) -> None:
         errors = errors_in(project, installation)
     others = [error for error in errors if PLANTED not in error]
     print(*others, f"language server: {len(others)} errors", sep="\n")
-    sys.exit("The language server has missed the planted error" if others == errors else bool(others))
+    sys.exit(bool(others))
 
 
 if __name__ == "__main__":

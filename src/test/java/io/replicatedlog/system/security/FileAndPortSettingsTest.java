@@ -145,7 +145,8 @@ class FileAndPortSettingsTest {
 
     @Test
     void shouldHaveEverySettingOfThisKindInTheTable() throws IOException {
-        List<Path> sources = new ArrayList<>(List.of(Path.of("docs/reference/configuration.md"), Path.of("docs/operate/security.md")));
+        List<Path> sources = new ArrayList<>(
+                List.of(Path.of("docs/reference/configuration.md"), Path.of("docs/operate/security.md")));
         try (Stream<Path> server = Files.list(Path.of("src/main/liberty/config"))) {
             server.filter(file -> file.toString().endsWith(".xml")).forEach(sources::add);
         }

@@ -28,10 +28,12 @@ class RetentionWarningTest {
     void shouldNotWarnIfRetentionKeepsAllEntries() {
         Content recent = content(2, NOW_MS - HOUR_MS, NOW_MS);
 
-        assertThat(RetentionWarning.of(recent, retention("", "3600000"), NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(recent, retention("", "3600000"), NOW_MS))
+                .isEmpty();
         assertThat(RetentionWarning.of(recent, null, NOW_MS)).isEmpty();
         assertThat(RetentionWarning.of(recent, retention("", " "), NOW_MS)).isEmpty();
-        assertThat(RetentionWarning.of(content(0, 0, 0), retention("", "3600000"), NOW_MS)).isEmpty();
+        assertThat(RetentionWarning.of(content(0, 0, 0), retention("", "3600000"), NOW_MS))
+                .isEmpty();
     }
 
     @Test

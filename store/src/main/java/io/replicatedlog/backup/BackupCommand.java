@@ -48,7 +48,9 @@ public final class BackupCommand {
                 case "check/1" -> backups.check(arguments[1]);
                 case "restore/2" ->
                     backups.restore(
-                            arguments[1], FileNames.path(arguments[2]), RetentionAge.ofEnvironment(System.getenv()).orElse(null));
+                            arguments[1],
+                            FileNames.path(arguments[2]),
+                            RetentionAge.ofEnvironment(System.getenv()).orElse(null));
                 default -> {
                     System.err.println(
                             "Usage: save [" + COMMITTED + "] URL FILE | check FILE | restore FILE DIRECTORY");

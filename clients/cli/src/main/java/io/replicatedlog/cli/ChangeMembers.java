@@ -24,7 +24,8 @@ final class ChangeMembers {
     }
 
     @Command(name = "add", description = "Add a running node, and wait until it has caught up and is a member.")
-    void add(@Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "The node's URL.") String node)
+    void add(
+            @Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "The node's URL.") String node)
             throws InterruptedException {
         String url = connection.url(node);
         new AdminCalls(shell, connection)
@@ -33,7 +34,8 @@ final class ChangeMembers {
     }
 
     @Command(name = "remove", description = "Remove a node, and wait until a majority has stored the change.")
-    void remove(@Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "The node's URL.") String node)
+    void remove(
+            @Mixin Connection connection, @Parameters(paramLabel = "NODE", description = "The node's URL.") String node)
             throws InterruptedException {
         String url = connection.url(node);
         new AdminCalls(shell, connection)

@@ -21,7 +21,10 @@ final class CheckReceipt implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "RECEIPT", description = "The file that audit prove has written.")
     Path receipt;
 
-    @Parameters(index = "1", paramLabel = "MESSAGE", description = "A file with the message; a trailing newline is allowed.")
+    @Parameters(
+            index = "1",
+            paramLabel = "MESSAGE",
+            description = "A file with the message; a trailing newline is allowed.")
     Path message;
 
     @Option(

@@ -94,8 +94,7 @@ final class Consume implements Callable<Integer> {
             names = "--wait-on",
             paramLabel = "STATUS",
             split = ",",
-            description =
-                    "HTTP or exit statuses that mean the handler is unavailable, as 429 and 503 always do."
+            description = "HTTP or exit statuses that mean the handler is unavailable, as 429 and 503 always do."
                     + " They do not count towards --attempts.")
     List<Integer> waitOn = new ArrayList<>();
 
@@ -114,14 +113,14 @@ final class Consume implements Callable<Integer> {
     @Option(
             names = "--attempts",
             paramLabel = "N",
-            description = "Move an entry to the dead-letter stream failed:NAME after this many attempts. Default: no limit.")
+            description =
+                    "Move an entry to the dead-letter stream failed:NAME after this many attempts. Default: no limit.")
     int attempts = Integer.MAX_VALUE;
 
     @Option(
             names = "--pause-after",
             paramLabel = "N",
-            description =
-                    "After this many entries in a row are dead-lettered, treat further failures as an"
+            description = "After this many entries in a row are dead-lettered, treat further failures as an"
                     + " outage. Default: no limit.")
     int pauseAfter = Integer.MAX_VALUE;
 
@@ -136,7 +135,10 @@ final class Consume implements Callable<Integer> {
             description = "Also deliver the erasures of these streams, in order with the entries.")
     boolean hasErasures;
 
-    @Option(names = "--handler-timeout", paramLabel = "SECONDS", description = "The timeout for each attempt. Default: 60.")
+    @Option(
+            names = "--handler-timeout",
+            paramLabel = "SECONDS",
+            description = "The timeout for each attempt. Default: 60.")
     int handlerSeconds = 60;
 
     @Option(
@@ -153,8 +155,7 @@ final class Consume implements Callable<Integer> {
 
     @Option(
             names = "--until-end",
-            description =
-                    "Exit once every entry that existed at startup is handled or dead-lettered. Fails if an"
+            description = "Exit once every entry that existed at startup is handled or dead-lettered. Fails if an"
                     + " outage outlasts --timeout.")
     boolean isUntilEnd;
 

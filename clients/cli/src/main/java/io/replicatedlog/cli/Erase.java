@@ -39,7 +39,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.TypeConversionException;
 
-@Command(name = "erase", description = "Erase one message, or those of a stream or prefix, for example for a GDPR request.")
+@Command(
+        name = "erase",
+        description = "Erase one message, or those of a stream or prefix, for example for a GDPR request.")
 final class Erase implements Callable<Integer> {
 
     private static final String NOTHING_ERASED = "nothing was erased";
@@ -85,7 +87,9 @@ final class Erase implements Callable<Integer> {
             description = "Why you are erasing. This text stays in the log and cannot be erased.")
     String reason = "";
 
-    @Option(names = "--trimmed", description = "Erase even if the messages remain only in an archive. Cannot be combined with --until.")
+    @Option(
+            names = "--trimmed",
+            description = "Erase even if the messages remain only in an archive. Cannot be combined with --until.")
     boolean mayBeTrimmed;
 
     @Option(names = "--wait", description = "Wait until each running node has removed the messages from its files.")

@@ -37,7 +37,10 @@ final class InitCluster implements Callable<Integer> {
             description = "All nodes of a new log, comma-separated, like https://n1:8443.")
     String nodes;
 
-    @Option(names = "--add", paramLabel = "URL", description = "Generate the configuration directory for an additional node.")
+    @Option(
+            names = "--add",
+            paramLabel = "URL",
+            description = "Generate the configuration directory for an additional node.")
     String added;
 
     @Option(names = "--renew", paramLabel = "URLS", description = "Replace the certificates of these nodes.")

@@ -29,7 +29,9 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-@Command(name = "token", description = "Issue an access token for a cluster set up with init. Its id goes to standard error.")
+@Command(
+        name = "token",
+        description = "Issue an access token for a cluster set up with init. Its id goes to standard error.")
 final class IssueToken implements Callable<Integer> {
 
     private static final int MAX_NAME_BYTES = 256;
@@ -97,8 +99,7 @@ final class IssueToken implements Callable<Integer> {
             names = "--show",
             help = true,
             paramLabel = "FILE",
-            description =
-                    "Instead of issuing a token, show the name, id, roles and expiry of the one in this file"
+            description = "Instead of issuing a token, show the name, id, roles and expiry of the one in this file"
                     + " (- for standard input). Needs no other argument.")
     Path shown;
 

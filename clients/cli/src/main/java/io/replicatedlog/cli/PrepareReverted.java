@@ -40,8 +40,7 @@ final class PrepareReverted implements Callable<Integer> {
 
     @Option(
             names = "--new-log",
-            description =
-                    "Bootstrap a log with a new id from these entries, as restore does. For the first node;"
+            description = "Bootstrap a log with a new id from these entries, as restore does. For the first node;"
                     + " the others start empty.")
     boolean beginsNewLog;
 

@@ -98,7 +98,10 @@ final class ReadEntries implements Callable<Integer> {
             description = "The read consistency: linearizable (default), or committed, which needs no majority.")
     ReadLevel readLevel = ReadLevel.LINEARIZABLE;
 
-    @Option(names = "--backup", paramLabel = "FILE", description = "Read this backup file or archive instead of the cluster.")
+    @Option(
+            names = "--backup",
+            paramLabel = "FILE",
+            description = "Read this backup file or archive instead of the cluster.")
     Path backup;
 
     @Mixin

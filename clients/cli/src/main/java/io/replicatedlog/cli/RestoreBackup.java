@@ -32,14 +32,17 @@ final class RestoreBackup implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "A file, an archive, or - for standard input.")
     String file;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "DIRECTORY", description = "The data directory. It must be empty or not exist yet.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "DIRECTORY",
+            description = "The data directory. It must be empty or not exist yet.")
     Path directory;
 
     @Option(
             names = Main.CONFIG,
             paramLabel = "DIR",
-            description =
-                    "Instead of DIRECTORY, use the data directory set in this node configuration from init.")
+            description = "Instead of DIRECTORY, use the data directory set in this node configuration from init.")
     Path config;
 
     @Mixin

@@ -16,9 +16,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "rewind",
-        description =
-                "Move a consumer's position to replay or skip entries, even while it runs, and increment"
-                    + " its generation. To skip one entry, use set-aside.")
+        description = "Move a consumer's position to replay or skip entries, even while it runs, and increment"
+                + " its generation. To skip one entry, use set-aside.")
 final class RewindConsumer extends ConsumerCommand {
 
     private static final String ROUTE = "/rewind";
@@ -44,9 +43,7 @@ final class RewindConsumer extends ConsumerCommand {
             description = "What the consumer reads from now on. Needed if it has no position.")
     String streams;
 
-    @Option(
-            names = "--dry-run",
-            description = "Only show how many unhandled entries the rewind would skip.")
+    @Option(names = "--dry-run", description = "Only show how many unhandled entries the rewind would skip.")
     boolean isDryRun;
 
     @Option(

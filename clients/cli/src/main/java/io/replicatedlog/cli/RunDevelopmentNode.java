@@ -11,9 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-@Command(
-        name = "dev",
-        description = "Run a development node and print its URL. Its entries are deleted when it stops.")
+@Command(name = "dev", description = "Run a development node and print its URL. Its entries are deleted when it stops.")
 final class RunDevelopmentNode implements Callable<Integer> {
 
     private static final int MAX_PORT = 65_535;
@@ -24,18 +22,22 @@ final class RunDevelopmentNode implements Callable<Integer> {
     @Spec
     CommandSpec command;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "The port to listen on; 0 picks a free one. Default: 8080.")
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "The port to listen on; 0 picks a free one. Default: 8080.")
     int port = 8080;
 
     @Option(
             names = "--host",
             paramLabel = "ADDRESS",
-            description =
-                    "The address to listen on. Anyone who can reach the node can delete its entries."
+            description = "The address to listen on. Anyone who can reach the node can delete its entries."
                     + " Default: REPLICATEDLOG_DEV_HOST, or 127.0.0.1.")
     String host;
 
-    @Option(names = "--until-eof", description = "Stop when standard input closes, for example because the parent process exits.")
+    @Option(
+            names = "--until-eof",
+            description = "Stop when standard input closes, for example because the parent process exits.")
     boolean endsWithInput;
 
     RunDevelopmentNode(Shell shell) {

@@ -14,7 +14,10 @@ final class SalvageDirectory implements Callable<Integer> {
 
     private final Shell shell;
 
-    @Parameters(index = "0", paramLabel = "DIRECTORY", description = "A stopped node's data directory. It is not modified.")
+    @Parameters(
+            index = "0",
+            paramLabel = "DIRECTORY",
+            description = "A stopped node's data directory. It is not modified.")
     Path directory;
 
     @Parameters(index = "1", paramLabel = "FILE", description = "A new file, or a pipe; - for standard output.")

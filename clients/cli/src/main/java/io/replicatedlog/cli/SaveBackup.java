@@ -22,7 +22,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "backup", description = "Back up the log while it runs. An existing file or archive is extended incrementally.")
+@Command(
+        name = "backup",
+        description = "Back up the log while it runs. An existing file or archive is extended incrementally.")
 final class SaveBackup implements Callable<Integer> {
 
     private static final long MIN_PAUSE_MS = 1_000;
@@ -48,7 +50,10 @@ final class SaveBackup implements Callable<Integer> {
             description = "Back up to an archive continuously, and wait for unavailable nodes.")
     boolean isFollowing;
 
-    @Option(names = "--every", paramLabel = "AGE", description = "The pause between backups with --follow, like 10s or 1h. Default: 5m.")
+    @Option(
+            names = "--every",
+            paramLabel = "AGE",
+            description = "The pause between backups with --follow, like 10s or 1h. Default: 5m.")
     Age every = Age.of("5m");
 
     @Option(

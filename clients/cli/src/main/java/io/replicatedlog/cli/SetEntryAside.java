@@ -9,9 +9,8 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "set-aside",
-        description =
-                "Move an entry to the dead-letter stream, so that the consumer continues. You can retry"
-                    + " it, but later entries of its stream overtake it.")
+        description = "Move an entry to the dead-letter stream, so that the consumer continues. You can retry"
+                + " it, but later entries of its stream overtake it.")
 final class SetEntryAside extends ConsumerCommand {
 
     @Parameters(index = "1", paramLabel = "OFFSET", description = "The entry's offset, from consumers show.")

@@ -27,9 +27,8 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description =
-                "Show the state of the nodes, and any consumers with a problem. Fails if the log accepts"
-                    + " no appends, or a node has diverged.")
+        description = "Show the state of the nodes, and any consumers with a problem. Fails if the log accepts"
+                + " no appends, or a node has diverged.")
 final class ShowStatus implements Callable<Integer> {
 
     private static final String CONFIRMED_READ = "/api/v1/entries?from=end&limit=1&level=linearizable";

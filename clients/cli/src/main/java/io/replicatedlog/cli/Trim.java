@@ -48,7 +48,10 @@ final class Trim implements Callable<Integer> {
             description = "Delete only entries that are intact in this archive.")
     Path archive;
 
-    @Option(names = "--keep", paramLabel = "AGE", description = "With --archived: keep entries younger than this, like 30d.")
+    @Option(
+            names = "--keep",
+            paramLabel = "AGE",
+            description = "With --archived: keep entries younger than this, like 30d.")
     Age keep;
 
     @Option(names = "--dry-run", description = "Only show what would be deleted.")

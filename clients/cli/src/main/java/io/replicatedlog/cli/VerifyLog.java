@@ -70,7 +70,10 @@ final class VerifyLog implements Callable<Integer> {
     @Parameters(paramLabel = "EVIDENCE", description = "The directory that audit init created.")
     Path directory;
 
-    @Option(names = "--backup", paramLabel = "FILE", description = "Compare this backup file or archive instead of the cluster.")
+    @Option(
+            names = "--backup",
+            paramLabel = "FILE",
+            description = "Compare this backup file or archive instead of the cluster.")
     Path backup;
 
     @Option(

@@ -61,7 +61,9 @@ class CommandReferenceTest {
                         command.parent().parent() == null ? "##" : "###",
                         Sandbox.name(command),
                         markdown(command.usageMessage().description()),
-                        callsNodes ? " Accepts the [connection options](../start/command-line.md#reach-the-nodes)." : "",
+                        callsNodes
+                                ? " Accepts the [connection options](../start/command-line.md#reach-the-nodes)."
+                                : "",
                         rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + rows);
     }
 

@@ -183,7 +183,8 @@ class MistypedArgumentTest {
 
     @Test
     void shouldBeInTheManualsListOfCommandsThatDeleteOrOverwrite() throws IOException {
-        assertThat(Files.readString(Path.of("../../docs/operate/deletion-protection.md")).split("## Everything that deletes")[1])
+        assertThat(Files.readString(Path.of("../../docs/operate/deletion-protection.md"))
+                        .split("## Everything that deletes")[1])
                 .contains(rows().map(row -> '`' + row.command() + '`').toList());
     }
 

@@ -211,7 +211,16 @@ class PackagedClientsIT {
 
     /** A program that consumes must still run when its time is over. */
     @ParameterizedTest
-    @ValueSource(strings = {"develop/python-client", "develop/node-client", "develop/python-and-node", "compliance/audit-trail", "develop/event-sourcing", "develop/consumers", "../README"})
+    @ValueSource(
+            strings = {
+                "develop/python-client",
+                "develop/node-client",
+                "develop/python-and-node",
+                "compliance/audit-trail",
+                "develop/event-sourcing",
+                "develop/consumers",
+                "../README"
+            })
     void shouldRunTheProgramsOfAPage(String page) throws IOException {
         pay(0, 1);
         var blocks = Pattern.compile("(?s)```(python|js)\\n(.*?)```")

@@ -145,7 +145,8 @@ class ProxyInFrontIT {
     }
 
     private Program nginx() throws IOException {
-        Matcher block = Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/operate/security.md")));
+        Matcher block =
+                Pattern.compile("```nginx\n([^`]+)```").matcher(Files.readString(Path.of("docs/operate/security.md")));
         assertThat(block.find()).isTrue();
         String onLoopback = block.group(1)
                 .replace("listen 443", "listen 127.0.0.1:" + proxyPort)

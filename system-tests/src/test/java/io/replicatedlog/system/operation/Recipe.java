@@ -110,6 +110,8 @@ record Recipe(String script, String output) {
     private static String pattern(String line) {
         return "…".equals(line)
                 ? "(?s:.*\n)?"
-                : Stream.of(line.split("…", -1)).map(VaryingValues::pattern).collect(joining("[^\\n]*", "", "[ \\t\\r]*\n"));
+                : Stream.of(line.split("…", -1))
+                        .map(VaryingValues::pattern)
+                        .collect(joining("[^\\n]*", "", "[ \\t\\r]*\n"));
     }
 }

@@ -51,8 +51,10 @@ class RecipeTest {
         Recipe recipe = new Recipe("", "offset 1 (" + documented + ")");
 
         recipe.assertMatches("offset 1 (" + sameKind + ")");
-        assertThatThrownBy(() -> recipe.assertMatches("offset 1 (" + otherKind + ")")).isInstanceOf(AssertionError.class);
-        assertThatThrownBy(() -> recipe.assertMatches("offset 2 (" + sameKind + ")")).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> recipe.assertMatches("offset 1 (" + otherKind + ")"))
+                .isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> recipe.assertMatches("offset 2 (" + sameKind + ")"))
+                .isInstanceOf(AssertionError.class);
     }
 
     @Test
@@ -65,10 +67,13 @@ class RecipeTest {
     @Test
     void shouldSaveTheRealOutputOfAMismatch() throws IOException {
         String word = UUID.randomUUID().toString();
-        assertThatThrownBy(() -> new Recipe("echo " + word, "other").cook(new ProcessBuilder())).isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> new Recipe("echo " + word, "other").cook(new ProcessBuilder()))
+                .isInstanceOf(AssertionError.class);
 
         try (var files = Files.list(Path.of("target", "recipes"))) {
-            assertThat(files).anySatisfy(file -> assertThat(Recipe.of(file)).containsExactly(new Recipe("echo " + word + "\n", word + "\n")));
+            assertThat(files)
+                    .anySatisfy(file -> assertThat(Recipe.of(file))
+                            .containsExactly(new Recipe("echo " + word + "\n", word + "\n")));
         }
     }
 

@@ -22,7 +22,8 @@ final class VaryingValues {
             "[\\w.-]+/\\d+/\\p{XDigit}{12}", // a consumer's owner, with its process id
             "(?:[a-z][a-z0-9.-]*|\\d+(?:\\.\\d+){3}):\\d{4,5}"); // host and port
 
-    private static final Pattern VALUE = Pattern.compile(KINDS.stream().collect(joining(")|(", "(?<!\\w)(?:(", "))(?!\\w)")));
+    private static final Pattern VALUE =
+            Pattern.compile(KINDS.stream().collect(joining(")|(", "(?<!\\w)(?:(", "))(?!\\w)")));
 
     private VaryingValues() {}
 
@@ -36,7 +37,8 @@ final class VaryingValues {
             while (value.group(kind + 1) == null) {
                 kind++;
             }
-            pattern.append(Pattern.quote(documented.substring(end, value.start()))).append(KINDS.get(kind));
+            pattern.append(Pattern.quote(documented.substring(end, value.start())))
+                    .append(KINDS.get(kind));
             end = value.end();
         }
         return pattern.append(Pattern.quote(documented.substring(end))).toString();

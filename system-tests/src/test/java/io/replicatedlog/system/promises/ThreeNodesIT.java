@@ -298,7 +298,9 @@ class ThreeNodesIT {
                 .doesNotContain("readOnlyReason");
         LogClient secondary = cluster.secondary(1).client();
         assertThat(secondary.cluster()).doesNotContainKey("mode");
-        assertThat(secondary.get("/health/ready").body()).contains("SECONDARY").doesNotContain("mode", "readOnlyReason");
+        assertThat(secondary.get("/health/ready").body())
+                .contains("SECONDARY")
+                .doesNotContain("mode", "readOnlyReason");
     }
 
     /** Each writer uses one of the nodes; the secondaries forward many appends in one request. */

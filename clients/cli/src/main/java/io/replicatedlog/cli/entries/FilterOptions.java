@@ -16,8 +16,7 @@ public final class FilterOptions {
             names = "--where",
             paramLabel = "PATH=VALUE",
             converter = StoredText.class,
-            description =
-                    "Only entries whose JSON has this value, such as type=refunded or customer.id=17. If you"
+            description = "Only entries whose JSON has this value, such as type=refunded or customer.id=17. If you"
                     + " repeat the option, all conditions must match.")
     List<String> where = new ArrayList<>();
 
@@ -25,8 +24,7 @@ public final class FilterOptions {
             names = "--contains",
             paramLabel = "TEXT",
             converter = StoredText.class,
-            description =
-                    "Only entries whose message contains this text, such as an address or an id."
+            description = "Only entries whose message contains this text, such as an address or an id."
                     + " Case-sensitive, unless you add --ignore-case.")
     List<String> contains = new ArrayList<>();
 

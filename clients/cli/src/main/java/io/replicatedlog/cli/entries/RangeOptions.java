@@ -22,8 +22,8 @@ public final class RangeOptions {
     @Option(
             names = "--until",
             paramLabel = "OFFSET|TIME",
-            description =
-                    "Stop before this offset or point in time, which also omits later erasures. A time: " + Moments.FORMS + ".")
+            description = "Stop before this offset or point in time, which also omits later erasures. A time: "
+                    + Moments.FORMS + ".")
     String until;
 
     public Range range(Shell shell) {
