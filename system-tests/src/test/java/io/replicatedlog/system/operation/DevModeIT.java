@@ -44,7 +44,9 @@ class DevModeIT {
 
             dev.type("");
             dev.awaitOutput("Unit tests for replicated-log finished");
-            assertThat(dev.output()).containsPattern("Tests run: \\d{4}, Failures: 0, Errors: 0").doesNotContain("SimulationTest");
+            assertThat(dev.output())
+                    .containsPattern("Tests run: \\d{4}, Failures: 0, Errors: 0")
+                    .doesNotContain("SimulationTest");
 
             dev.save(SERVER, "No such path", "Saved once");
             awaitReload(dev, missing, "Saved once");
