@@ -1,4 +1,5 @@
-"""The format of a consumer's position. docs/develop/http-consumers.md describes it, and clients/positions.txt has valid and invalid ones."""
+"""The format of a consumer's position. docs/develop/http-consumers.md describes it, and clients/positions.txt
+has valid and invalid ones."""
 
 import json
 import re

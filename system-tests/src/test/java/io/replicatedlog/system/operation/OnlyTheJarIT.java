@@ -218,6 +218,8 @@ class OnlyTheJarIT {
                 "--",
                 "src/main",
                 "store/src",
+                "common/src",
+                "distribution/src",
                 "clients/java/src",
                 "clients/cli/src");
 
