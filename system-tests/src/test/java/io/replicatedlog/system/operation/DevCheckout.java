@@ -55,7 +55,8 @@ final class DevCheckout implements AutoCloseable {
 
     List<String> errors() throws IOException {
         return output().lines()
-                .filter(line -> line.matches(".*(\\[ERROR|: error: |had errors|\\[WARNING] .*[Ii]nclude| E [A-Z]).*"))
+                .filter(line -> line.matches(
+                        ".*(\\[ERROR|: error: |had errors|\\[WARNING] .*[Ii]nclude|] [0-9a-f]{8} \\S+ +E ).*"))
                 .toList();
     }
 
