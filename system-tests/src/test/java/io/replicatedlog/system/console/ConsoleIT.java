@@ -140,7 +140,7 @@ class ConsoleIT {
         String description = page.find("footer a").getDomAttribute("href");
         try (PrefixProxy proxy = new PrefixProxy(cluster.primary().url())) {
             browser.get(proxy.url() + "/" + description);
-            page.awaitText("#description", "Show the cluster");
+            page.awaitText("#description", "Get the cluster status");
 
             for (String button : List.of("[data-path='/api/v1/ready']", ".try-out__btn", ".execute")) {
                 await().ignoreExceptions().untilAsserted(() -> page.find(button).click());
