@@ -29,6 +29,9 @@ record Recipe(String script, String output) {
     private static final Pattern RECIPE =
             Pattern.compile("```sh\n((?:(?!```).)*)```\n\n```text\n(.*?)```", Pattern.DOTALL);
 
+    /** The pages show one response per line, although curl prints no line end between them. */
+    private static final String LINE_END = "(?:[ \\t\\r]*\n|(?<=})(?=\\{))";
+
     /** The recipes of a page, in their order. */
     static List<Recipe> of(Path page) throws IOException {
         Matcher recipes = RECIPE.matcher(Files.readString(page));
@@ -110,8 +113,6 @@ record Recipe(String script, String output) {
     private static String pattern(String line) {
         return "…".equals(line)
                 ? "(?s:.*\n)?"
-                : Stream.of(line.split("…", -1))
-                        .map(VaryingValues::pattern)
-                        .collect(joining("[^\\n]*", "", "[ \\t\\r]*\n"));
+                : Stream.of(line.split("…", -1)).map(VaryingValues::pattern).collect(joining("[^\\n]*", "", LINE_END));
     }
 }
