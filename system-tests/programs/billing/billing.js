@@ -1,6 +1,6 @@
 // The consumer billing, which passes each order to a web service: node billing.js URL
 
-import { Log } from '../../../../clients/node/dist/index.js';
+import { Log } from '../../../clients/node/dist/index.js';
 
 await Log.fromEnv().consume('billing', 'order-*', async ({ message, generation }) => {
   const answer = await fetch(process.argv[2], { method: 'POST', body: message, headers: { 'ce-generation': String(generation) } });

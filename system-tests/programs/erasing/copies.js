@@ -1,5 +1,5 @@
 // copies.js consume|follow: prints what it gets of order-*. The consumer fails twice at each erasure.
-import { Log } from '../../../../clients/node/dist/index.js';
+import { Log } from '../../../clients/node/dist/index.js';
 
 const show = (entry) => console.log('got', entry.erasure ? `erasure ${entry.data.streams}` : entry.erased ? 'erased' : entry.message);
 

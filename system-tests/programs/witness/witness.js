@@ -1,6 +1,6 @@
 // Prints the orders: witness.js follow|consume. After a replaced log, the follower tries to resume behind its last entry.
 
-import { Log, LogReplacedError } from '../../../../clients/node/dist/index.js';
+import { Log, LogReplacedError } from '../../../clients/node/dist/index.js';
 
 const log = Log.fromEnv();
 if (process.argv[2] === 'consume') {
