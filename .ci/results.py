@@ -20,7 +20,7 @@ OUTDATED = 0
 
 def reports() -> Iterator[Path]:
     for folder, children, _ in os.walk("."):
-        children[:] = sorted(set(children) - {"target", "node_modules", "src", ".git"})
+        children[:] = sorted(set(children) - {"target", "node_modules", ".git"})
         for report in sorted(Path(folder).glob("target/*-reports/TEST-*.xml")):
             if report.stat().st_mtime != OUTDATED:
                 yield report

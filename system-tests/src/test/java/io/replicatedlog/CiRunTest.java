@@ -30,9 +30,9 @@ class CiRunTest {
             status=0
             ! echo "$call" | grep -qE "$FAILS" || status=1
             report() {
-              mkdir -p module/target/failsafe-reports
+              mkdir -p src/target/failsafe-reports
               echo "<testsuite name='a.$CLASS'><testcase classname='a.$CLASS' name='shouldWork'>$1</testcase></testsuite>" \
-                >"module/target/failsafe-reports/TEST-a.$CLASS.xml"
+                >"src/target/failsafe-reports/TEST-a.$CLASS.xml"
             }
             case $status$call in
               0mvn*) report "$RESULT"; echo '[INFO] BUILD SUCCESS' ;;
