@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The tables and functions of one outbox or mirror. All their names begin with that of the main table. In SQL,
+ * The tables and functions of one inbox, outbox or mirror. All their names begin with that of the main table. In SQL,
  * <code>${table_state}</code> stands for such a name with its schema, and <code>${name_sent}</code> for one without. Immutable.
  */
 public final class Schema {
@@ -29,7 +29,7 @@ public final class Schema {
     private final String name;
 
     /**
-     * @param kind {@code outbox} or {@code mirror}
+     * @param kind {@code inbox}, {@code outbox} or {@code mirror}
      * @throws IllegalArgumentException if the name of the table is invalid
      */
     public Schema(String kind, String table) {
@@ -58,7 +58,8 @@ public final class Schema {
 
     /** The statements that create everything. */
     public String script() {
-        return resource(kind + ".sql").replace("${migration}", migration());
+        String script = resource(kind + ".sql");
+return script.contains("${migration}") ? script.replace("${migration}", migration()) : script;
     }
 
     /** The statement that gives the tables of an earlier release what they lack. */

@@ -40,7 +40,8 @@ public final class ConsumerOptions {
         boolean hasErasures;
         List<Class<? extends Throwable>> outages = List.of();
         boolean hasJdbcOutages;
-    }
+Optional<CheckpointStore> checkpoints = Optional.empty();
+}
 
     /** Creates the default options. */
     public ConsumerOptions() {
@@ -65,7 +66,8 @@ public final class ConsumerOptions {
         copy.hasErasures = values.hasErasures;
         copy.outages = values.outages;
         copy.hasJdbcOutages = values.hasJdbcOutages;
-        change.accept(copy);
+        copy.checkpoints = values.checkpoints;
+change.accept(copy);
         return new ConsumerOptions(copy);
     }
 
@@ -195,7 +197,16 @@ public final class ConsumerOptions {
         return outageOn(UnavailableException.class).outageOn(OutcomeUnknownException.class);
     }
 
-    /** Returns the reason, if a failure of the handler is an outage. */
+    /** Makes the consumer store checkpoints in its database, and catch up after a restore. The inbox sets this option for you. */
+public ConsumerOptions checkpointsIn(CheckpointStore store) {
+return with(copy -> copy.checkpoints = Optional.of(store));
+}
+
+Optional<CheckpointStore> checkpoints() {
+return values.checkpoints;
+}
+
+/** Returns the reason, if a failure of the handler is an outage. */
     Optional<String> outageIn(Throwable failure) {
         return HandlerUnavailableException.reasonIn(failure)
                 .or(() -> Causes.of(failure)

@@ -35,11 +35,10 @@ public interface Delivery {
      * Returns a number that starts at 0, and that each rewind of the consumer raises. An entry that a
      * {@linkplain Consumers#retry(String) retry} delivers has a negative generation of its own.
      *
-     * <p>A handler that writes to a database keeps a row there with the highest offset that it has handled, keyed by
-     * the consumer's name, the {@linkplain #logId id of the log} and the generation. It changes that row in the same
-     * transaction as its data, and ignores an entry whose offset is not higher. Each entry then takes effect once.
-     * An {@link AsyncEntryHandler} needs {@link ConsumerOptions#maxUnacknowledged} 1 for this: otherwise a later entry
-     * can raise the row while an earlier one fails. A {@linkplain ConsumerOptions#parallel parallel} handler keeps such a row for each stream.
+     * <p>To write to PostgreSQL exactly once, use the inbox: {@code docs/develop/inbox.md}. For another database, keep a row with the highest
+     * handled offset for each consumer, {@linkplain #logId log} and generation, and in {@linkplain ConsumerOptions#parallel parallel} for each
+     * stream. Change it in the transaction of your data, and ignore an entry whose offset is not higher. An {@link AsyncEntryHandler}
+     * then needs {@link ConsumerOptions#maxUnacknowledged} 1, or a later entry could raise the row while an earlier one fails.
      */
     long generation();
 

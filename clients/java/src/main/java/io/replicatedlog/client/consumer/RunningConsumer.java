@@ -1,5 +1,7 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.Appended;
+import java.util.function.Function;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
@@ -74,6 +76,7 @@ final class RunningConsumer implements LogConsumer {
     private final boolean isAnyThreadAllowed;
     private final AsyncEntryHandler handler;
     private final ConsumerRules rules;
+private final Optional<RunningCheckpoints> checkpoints;
     private final long startNanos = System.nanoTime();
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -131,11 +134,13 @@ final class RunningConsumer implements LogConsumer {
         this.isParallel = options.isParallel();
         this.hasErasures = options.hasErasures();
         this.isAnyThreadAllowed = isAnyThreadAllowed && !isParallel;
-        this.handler = handler;
+        this.checkpoints = options.checkpoints().map(store -> new RunningCheckpoints(assignment, options, self, () -> log, store));
+this.handler = checkpoints.map(running -> running.guarding(handler)).orElse(handler);
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
     }
 
     void start() {
+checkpoints.ifPresent(RunningCheckpoints::start);
         Thread thread = new Thread(this::run, "replicated-log-consumer-" + assignment.name());
         thread.setDaemon(false); // a program does not end while it consumes
         thread.setContextClassLoader(RunningConsumer.class.getClassLoader());
@@ -148,8 +153,9 @@ final class RunningConsumer implements LogConsumer {
                 for (Runnable task = nextTask(); task != null; task = nextTask()) {
                     runOrAbort(task);
                 }
-                log.close();
-                locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
+                checkpoints.ifPresent(RunningCheckpoints::stop);
+log.close();
+locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
             } catch (Throwable e) { // without memory, even the end fails; so try it again
                 broken = broken == null ? e : broken;
                 LockSupport.parkNanos(TURN_NANOS);
@@ -377,7 +383,8 @@ final class RunningConsumer implements LogConsumer {
         return locked(rules::failure)
                 .or(() -> Optional.ofNullable(positions)
                         .flatMap(Follower::failure)
-                        .map(why -> "Consumer " + assignment.name() + " cannot follow the log: " + why));
+                        .map(why -> "Consumer " + assignment.name() + " cannot follow the log: " + why))
+.or(() -> checkpoints.flatMap(RunningCheckpoints::failure));
     }
 
     String name() {
@@ -492,8 +499,13 @@ final class RunningConsumer implements LogConsumer {
                 LongConsumer answer,
                 Consumer<Failure> failure) {
             String stream = assignment.positionStream();
-            send(
-                    () -> log.appendAll(atomic(output).add(stream, position).expect(stream, expected), withShortKey()),
+            
+Optional<CompletionStage<String>> checkpointed = checkpoints.map(running -> running.before(position, expected, rules.isOwner()));
+send(() -> {
+LogClient client = log; // its successor would accept a log that was rolled back during the checkpoint
+Function<String, CompletionStage<Appended>> append = text -> client.appendAll(atomic(output).add(stream, text).expect(stream, expected), withShortKey());
+return checkpointed.map(stage -> stage.thenCompose(append)).orElseGet(() -> append.apply(position));
+},
                     first -> answer.accept(first.offset() + output.size()),
                     failure);
         }
@@ -536,6 +548,7 @@ final class RunningConsumer implements LogConsumer {
 
         @Override
         public void forgetEntries() {
+checkpoints.ifPresent(RunningCheckpoints::forget);
             tasks.add(() -> {
                 LogClient outdated = log;
                 log = clients.get();

@@ -1,0 +1,40 @@
+package io.replicatedlog.client.consumer;
+
+import io.replicatedlog.client.internal.json.ClientJson;
+import jakarta.json.JsonObject;
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+
+/**
+ * Certifies that a database contains the work of one position, and of all positions before it.
+ *
+ * @param position as JSON. It is appended after the checkpoint is stored, so the log may never get it
+ * @param from the offset from which the log may contain newer positions
+ * @param anchor the newest position in the log at that time. A log that lacks it was restored or replaced
+ * @param skipped the entries that a catch-up in the position's generation leaves out; never changed
+ */
+record Checkpoint(String position, long from, EntryMark anchor, OffsetRanges skipped) {
+
+    static Checkpoint parse(String text) {
+        JsonObject json = ClientJson.object(text);
+        return new Checkpoint(
+                json.getJsonObject("position").toString(),
+                ClientJson.number(json, "from"),
+                new EntryMark(ClientJson.number(json, "anchorOffset"), ClientJson.number(json, "anchorTime")),
+                OffsetRanges.of(json.get("skipped")));
+    }
+
+    StoredPosition stored() {
+        return StoredPosition.require(Long.MAX_VALUE, position);
+    }
+
+    String toJson() {
+        return ClientJson.newObject()
+                .add("position", ClientJson.object(position))
+                .add("from", from)
+                .add("anchorOffset", anchor.offset())
+                .add("anchorTime", anchor.timestamp())
+                .add("skipped", skipped.toJson())
+                .build()
+                .toString();
+    }
+}

@@ -1,0 +1,49 @@
+package io.replicatedlog.client.consumer;
+
+import java.util.Optional;
+
+/**
+ * The database of one consumer instance, in which its handler records each entry. The inbox of {@code replicated-log-postgres} implements
+ * it; applications do not.
+ *
+ * <p>A checkpoint is a JSON text. It certifies that the database contains the work up to a position, so an old checkpoint reveals a
+ * restore. One thread calls these methods. They block, and throw a {@link HandlerUnavailableException} if the database fails.
+ */
+public interface CheckpointStore {
+
+    /** Returns the stored checkpoint. */
+    Optional<String> read();
+
+    /**
+     * Stores a checkpoint, and revokes all earlier claims.
+     *
+     * @param expected the result of {@link #read}
+     * @return empty if the stored checkpoint has changed since
+     */
+    Optional<Claim> claim(Optional<String> expected, String checkpoint);
+
+    /** Returns the last handled entry below an offset that had no event id. */
+    Optional<EntryMark> lastWithoutId(long below);
+
+    /** Returns the statement with which an operator forgets the entries without an event id from an offset on. */
+    String statementToForget(long from);
+
+    /** Identifies an entry. A restore keeps both values, and a new entry at the same offset has another timestamp. */
+    record EntryMark(long offset, long timestamp) {}
+
+    /** The exclusive right to record entries. It is lost for good once it is revoked, or the database lacks any of its work. */
+    interface Claim {
+
+        /** Returns the entry as the handler receives it, tied to this claim. Any thread may call this method. */
+        Delivery admit(Delivery entry);
+
+        /** Stores a checkpoint if the database contains all that was committed under this claim. Otherwise the claim is lost. */
+        void store(String checkpoint);
+
+        /** Makes the same check as {@link #store}, and changes nothing. */
+        void verify();
+
+        /** Does not block. Any thread may call this method. */
+        boolean isLost();
+    }
+}

@@ -1,0 +1,23 @@
+package io.replicatedlog.client.consumer;
+
+import io.replicatedlog.client.Bookmark;
+import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.FeedPage;
+import java.util.stream.Stream;
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+
+/** The log as {@link CheckpointRules} uses it. Each call blocks, is linearizable, and throws if the request fails. */
+interface PositionLog {
+
+    /** Reads the newest entry of the consumer's position stream, with the start and the end of the log. */
+    FeedPage last();
+
+    /** Reads a stream between two offsets that the log contains, including its erased entries. Fetches pages on demand. */
+    Stream<FeedEvent.Entry> read(String stream, long from, long end);
+
+    /** Returns whether these streams contain an entry, erased or not. The log contains its offset. */
+    boolean contains(String streams, EntryMark entry);
+
+    /** @return false if the position stream has an entry from {@code expected} on */
+    boolean append(String position, Bookmark expected);
+}

@@ -1,0 +1,38 @@
+package io.replicatedlog.postgres.messaging;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/** A framework's transactions on one PostgreSQL database. Each transaction belongs to a thread. Thread-safe. */
+public interface Transactions {
+
+    /** Returns the pool, for statements outside of any transaction. */
+    DataSource dataSource();
+
+    /**
+     * Runs work in a new transaction, and returns only if that has committed.
+     *
+     * @throws Exception any failure of the work, checked or not, after a rollback; or the failure of the commit
+     */
+    void run(Work work) throws Exception;
+
+    /**
+     * Runs statements in the calling thread's transaction.
+     *
+     * @throws IllegalStateException if the thread has no transaction on this database; the message says how to begin one
+     */
+    <T> T join(Statements<T> statements) throws SQLException;
+
+    /** The body of a transaction. */
+    @FunctionalInterface
+    interface Work {
+        void run() throws Exception;
+    }
+
+    /** Uses a connection, and neither closes it nor ends its transaction. */
+    @FunctionalInterface
+    interface Statements<T> {
+        T run(Connection connection) throws SQLException;
+    }
+}
