@@ -90,6 +90,7 @@
     <assertj.version>3.27.7</assertj.version>
     <reactive-streams-tck.version>1.0.4</reactive-streams-tck.version>
     <testng-engine.version>1.0.6</testng-engine.version>
+    <hikari.version>7.1.0</hikari.version>
     <selenium.version>4.52.0</selenium.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>

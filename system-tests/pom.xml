@@ -69,6 +69,12 @@
       <version>${slf4j.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- Earlier releases of the server are compiled against these. -->
     <dependency>
       <groupId>org.eclipse.microprofile</groupId>

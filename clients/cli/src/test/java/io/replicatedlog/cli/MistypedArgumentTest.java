@@ -40,6 +40,7 @@ class MistypedArgumentTest {
             "consume",
             "consumers",
             "consumers show",
+            "inbox",
             "status",
             "members add",
             "promote",
