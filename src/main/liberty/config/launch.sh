@@ -91,8 +91,8 @@ case $descriptors in '' | *[!0-9]*) descriptors=10240 ;; esac # Java's own maxim
 SAFE_CONNECTIONS=$(((descriptors - 1024 - descriptors / 8) / 2))
 [ "${TLS-}" != on ] || [ "${HTTP_PORT-}" = -1 ] || SAFE_CONNECTIONS=$((SAFE_CONNECTIONS / 2))
 export SAFE_CONNECTIONS=$((SAFE_CONNECTIONS < 64 ? 64 : SAFE_CONNECTIONS))
-# The application reports a value that is not a number.
-if [ "${HTTP_MAX_CONNECTIONS-25000}" -gt "$SAFE_CONNECTIONS" ] 2>/dev/null; then
+# The application reports a value that is not a number, or is above its maximum.
+if [ "${HTTP_MAX_CONNECTIONS-25000}" -gt "$SAFE_CONNECTIONS" ] 2>/dev/null && [ "${HTTP_MAX_CONNECTIONS-0}" -le 1280000 ]; then
   export HTTP_MAX_CONNECTIONS="$SAFE_CONNECTIONS"
 fi
 
