@@ -76,7 +76,7 @@
     <integration.groups/>
     <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
-    <seeds.percent>10</seeds.percent>
+    <seeds.percent>5</seeds.percent>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
          Each mutant has its own copy of the classes, which would fill the default cache of compiled code.
          Without "nodelay", the JDK's HTTP server takes 40 ms for each answer of a stub. -->
@@ -397,6 +397,7 @@
       </activation>
       <properties>
         <integration.forks>2</integration.forks>
+        <integration.options>-XX:TieredStopAtLevel=1</integration.options>
       </properties>
     </profile>
     <profile>

@@ -103,24 +103,6 @@
       <version>${uplot.version}</version>
     </dependency>
 
-    <dependency>
-      <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-client</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-test-fixtures</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>org.bouncycastle</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- Test libraries log with SLF4J, which warns if it has no provider. -->
     <dependency>
       <groupId>org.slf4j</groupId>
@@ -193,12 +175,6 @@
           <artifactId>jakarta.json</artifactId>
         </exclusion>
       </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-junit</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -343,4 +319,42 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- ./cluster runs no tests, and so builds the server in parallel with the clients. -->
+    <profile>
+      <id>test-modules</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-client</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-test-fixtures</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>org.bouncycastle</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-junit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -1,5 +1,6 @@
 package io.replicatedlog;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code .ci/run} does after a failure or a skip. All programs that it calls are stubs. */
 @EnabledOnOs(OS.LINUX)
+@Tag("exhaustive")
+@Gate
 class CiRunTest {
 
     /** Notes its call, and fails if that matches the pattern in {@code FAILS}. Maven's only test has the result {@code RESULT}. */
