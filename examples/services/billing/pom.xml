@@ -13,6 +13,13 @@
     <quarkus.analytics.disabled>true</quarkus.analytics.disabled>
   </properties>
 
+  <repositories>
+    <repository>
+      <id>replicated-log</id>
+      <url>file://${env.RELEASE}/maven</url>
+    </repository>
+  </repositories>
+
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -32,13 +39,8 @@
       <version>${replicated-log.version}</version>
     </dependency>
     <dependency>
-      <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-connector</artifactId>
-      <version>${replicated-log.version}</version>
-    </dependency>
-    <dependency>
       <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-messaging</artifactId>
+      <artifactId>quarkus-opentelemetry</artifactId>
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>

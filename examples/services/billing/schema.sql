@@ -1,1 +1,5 @@
-CREATE TABLE bills (id text PRIMARY KEY, cents bigint NOT NULL CHECK (cents > 0));
+CREATE TABLE bills (
+    id       bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY,
+    order_id text NOT NULL,
+    cents    bigint NOT NULL CHECK (cents > 0)
+);

@@ -13,6 +13,13 @@
     <server.folder>${project.build.directory}/usr/servers/orders</server.folder>
   </properties>
 
+  <repositories>
+    <repository>
+      <id>replicated-log</id>
+      <url>file://${env.RELEASE}/maven</url>
+    </repository>
+  </repositories>
+
   <dependencies>
     <dependency>
       <groupId>io.replicatedlog</groupId>

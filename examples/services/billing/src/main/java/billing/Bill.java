@@ -1,6 +1,9 @@
 package billing;
 
+import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 
@@ -8,14 +11,18 @@ import jakarta.persistence.Table;
 @Table(name = "bills")
 public class Bill {
     @Id
-    String id;
+    @GeneratedValue(strategy = GenerationType.IDENTITY)
+    Long id;
+
+    @Column(name = "order_id")
+    String orderId;
 
     long cents;
 
     protected Bill() {}
 
-    Bill(String id, long cents) {
-        this.id = id;
+    Bill(String orderId, long cents) {
+        this.orderId = orderId;
         this.cents = cents;
     }
 }

@@ -1,12 +1,13 @@
 package billing;
 
-import io.replicatedlog.client.Events;
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.Outbox;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.event.Startup;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
-import jakarta.transaction.Transactional;
-import org.eclipse.microprofile.reactive.messaging.Incoming;
 
 @ApplicationScoped
 public class Billing {
@@ -14,16 +15,15 @@ public class Billing {
     EntityManager database;
 
     @Inject
-    Events<OrderEvent> events;
+    Outbox<OrderEvent> outbox;
 
-    /** An event can arrive again, so the transaction first looks for the bill. */
-    @Incoming("orders")
-    @Transactional
-    public void bill(OrderEvent event) {
-        if (event instanceof OrderEvent.Placed due && database.find(Bill.class, due.order()) == null) {
-            database.persist(new Bill(due.order(), due.cents()));
-            String message = events.toMessage(new OrderEvent.Billed(due.order(), due.cents()));
-            database.persist(new OutboxRow("order-" + due.order(), message));
-        }
+    void start(@Observes Startup startup, Inbox inbox) {
+        inbox.consume("billing", "order-*", OrderEvent.Placed.class, event -> bill(event.data()));
+    }
+
+    /** Runs in the inbox's transaction, which commits once per event. */
+    void bill(OrderEvent.Placed due) {
+        database.persist(new Bill(due.order(), due.cents()));
+        outbox.append("order-" + due.order(), new OrderEvent.Billed(due.order(), due.cents()));
     }
 }

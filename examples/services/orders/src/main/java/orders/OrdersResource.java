@@ -1,6 +1,6 @@
 package orders;
 
-import io.replicatedlog.client.Events;
+import io.replicatedlog.postgres.messaging.Outbox;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
@@ -18,14 +18,14 @@ public class OrdersResource {
     EntityManager database;
 
     @Inject
-    Events<OrderEvent> events;
+    Outbox<OrderEvent> outbox;
 
     /** The row and the event commit together. A repeated request changes nothing. */
     @PUT
     @Transactional
     public void place(@PathParam("id") String id, @QueryParam("cents") long cents) {
         if (database.find(Purchase.class, id) == null) {
-            database.persist(new OutboxRow("order-" + id, events.toMessage(new OrderEvent.Placed(id, cents))));
+            outbox.append("order-" + id, new OrderEvent.Placed(id, cents));
             database.persist(new Purchase(id, cents));
         }
     }

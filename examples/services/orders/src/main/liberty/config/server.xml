@@ -10,10 +10,13 @@
     <feature>jsonb</feature>
     <feature>mpConfig</feature>
     <feature>mpHealth</feature>
+    <feature>mpTelemetry</feature>
   </featureManager>
 
   <httpEndpoint id="defaultHttpEndpoint" host="127.0.0.1" httpPort="${PORT}" httpsPort="-1" onError="FAIL"/>
-  <webApplication location="orders.war" contextRoot="/"/>
+  <webApplication location="orders.war" contextRoot="/">
+    <classloader apiTypeVisibility="+third-party"/> <!-- for the OpenTelemetry API -->
+  </webApplication>
 
   <dataSource id="DefaultDataSource" validationTimeout="10s">
     <jdbcDriver>

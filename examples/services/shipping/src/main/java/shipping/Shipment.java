@@ -1,6 +1,9 @@
 package shipping;
 
+import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
+import jakarta.persistence.GeneratedValue;
+import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 
@@ -8,14 +11,18 @@ import jakarta.persistence.Table;
 @Table(name = "shipments")
 public class Shipment {
     @Id
-    String id;
+    @GeneratedValue(strategy = GenerationType.IDENTITY)
+    Long id;
+
+    @Column(name = "order_id")
+    String orderId;
 
     long cents;
 
     protected Shipment() {}
 
-    Shipment(String id, long cents) {
-        this.id = id;
+    Shipment(String orderId, long cents) {
+        this.orderId = orderId;
         this.cents = cents;
     }
 }

@@ -1,29 +1,24 @@
 package shipping;
 
-import io.replicatedlog.client.Events;
+import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.spring.LogListener;
 import jakarta.persistence.EntityManager;
 import org.springframework.stereotype.Service;
-import org.springframework.transaction.annotation.Transactional;
 
 @Service
 public class Shipping {
     private final EntityManager database;
-    private final Events<OrderEvent> events;
+    private final Outbox<OrderEvent> outbox;
 
-    Shipping(EntityManager database, Events<OrderEvent> events) {
+    Shipping(EntityManager database, Outbox<OrderEvent> outbox) {
         this.database = database;
-        this.events = events;
+        this.outbox = outbox;
     }
 
-    /** An event can arrive again, so the transaction first looks for the shipment. */
-    @LogListener(name = "shipping", streams = "order-*")
-    @Transactional
-    public void ship(OrderEvent event) {
-        if (event instanceof OrderEvent.Billed due && database.find(Shipment.class, due.order()) == null) {
-            database.persist(new Shipment(due.order(), due.cents()));
-            String message = events.toMessage(new OrderEvent.Shipped(due.order(), due.cents()));
-            database.persist(new OutboxRow("order-" + due.order(), message));
-        }
+    /** Runs in the inbox's transaction, which commits once per event. */
+    @LogListener(name = "shipping", streams = "order-*", inbox = true)
+    public void ship(OrderEvent.Billed due) {
+        database.persist(new Shipment(due.order(), due.cents()));
+        outbox.append("order-" + due.order(), new OrderEvent.Shipped(due.order(), due.cents()));
     }
 }

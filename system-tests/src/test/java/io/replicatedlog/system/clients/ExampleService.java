@@ -3,6 +3,8 @@ package io.replicatedlog.system.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.postgres.Schema;
+import io.replicatedlog.system.fixture.Closing;
+import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
@@ -17,15 +19,18 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** A service of {@code examples/services}, with a database server of its own. Its role has the grants of the manual. */
 final class ExampleService implements AutoCloseable {
+    static final Path LOGS = Path.of("target/services").toAbsolutePath();
+
     private static final String LIBERTY =
             Path.of("target/liberty/wlp").toAbsolutePath().toString();
     private static final String JAVA = System.getProperty("java.home") + "/bin/java";
@@ -35,16 +40,25 @@ final class ExampleService implements AutoCloseable {
     final String name;
     final Postgres postgres = new Postgres();
     final Db db;
+
+    /** The folder that {@code system-tests/programs/faults} watches. */
+    final Path faults;
+
     private final String table;
     private final String health;
     private final int port = LibertyCluster.freePort();
 
-    /** {@code null} while the service is stopped. */
-    private Program program;
+    /** The running instances, oldest first. Requests go to the first. */
+    private final Deque<Instance> instances = new ArrayDeque<>();
 
-    ExampleService(String name, String table, String health) throws IOException {
+    private int started;
+
+    private record Instance(Program program, Path log) {}
+
+    ExampleService(String name, String table, String health, Path folder) throws IOException {
         this.name = name;
         this.table = table;
+        this.faults = Files.createDirectory(folder.resolve("faults-" + name));
         this.health = health;
         db = newDatabase();
         postgres.administer("CREATE ROLE service LOGIN PASSWORD '" + Postgres.PASSWORD + "'");
@@ -57,49 +71,35 @@ final class ExampleService implements AutoCloseable {
         created.sql(Files.readString(Path.of("examples/services", name, "schema.sql")));
         created.sql(new Schema("outbox", "outbox").script());
         created.sql(new Schema("mirror", "history").script());
+        created.sql(new Schema("inbox", "inbox").script());
         return created;
     }
 
-    /** Runs the first grant in a row of the manual's table. */
+    /** Runs the grants in a row of the manual's table, except those for erasing. */
     void grantAsFor(String who) throws IOException {
-        Matcher row = Pattern.compile(Pattern.quote("| " + who + " | `") + "(GRANT.*?)`")
+        Matcher row = Pattern.compile(Pattern.quote("| " + who + " | `") + "(GRANT.*?)`(?! and|GRANT)")
                 .matcher(Files.readString(Path.of("docs/operate/outbox-and-mirror.md")));
         assertThat(row.find()).as(who).isTrue();
-        db.sql(row.group(1).replace("orders", "history") + " TO service");
+        for (String grant : row.group(1).split("` and `")) {
+            db.sql(grant.replace("orders", "history") + " TO service");
+        }
     }
 
-    /** Builds a copy, and runs its tests together with those in {@code system-tests/programs}. */
-    Path build(Path folder, Path repository, String... options) throws IOException {
-        Path parent = Files.createTempDirectory(folder, name);
-        new Program("cp", "-r", "examples/services/" + name, parent.toString()).output();
-        if (Files.exists(Path.of("system-tests/programs", name))) {
-            Program.copy(name, parent);
-        }
-        Program maven = new Program(Stream.concat(
-                        Stream.of("mvn", "-B", "-ntp", "verify", "-Dmaven.repo.local=" + repository),
-                        Stream.of(options))
-                .toArray(String[]::new));
-        assertThat(on(maven, newDatabase(), "app")
-                        .in(parent.resolve(name))
-                        .with("WLP_HOME", LIBERTY)
-                        .with(
-                                "REPLICATEDLOG_JAR",
-                                Path.of("target/replicated-log.jar")
-                                        .toAbsolutePath()
-                                        .toString())
-                        .output())
-                .containsPattern("Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\n");
-        return parent.resolve(name);
+    /** Gives a build the variables that the service's own tests need. */
+    Program onNewDatabase(Program build) throws IOException {
+        return on(build, newDatabase(), "app").with("WLP_HOME", LIBERTY);
     }
 
     private Program on(Program command, Db database, String user) {
         return command.with("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")
-                .with("PORT", "" + port)
+                .with("PORT", "" + (instances.isEmpty() ? port : LibertyCluster.freePort()))
+                .with("FAULTS", faults.toString())
                 .with("DATABASE_URL", "jdbc:postgresql://127.0.0.1:" + postgres.port + "/" + database.name)
                 .with("PGUSER", user)
                 .with("PGPASSWORD", Postgres.PASSWORD);
     }
 
+    /** Starts an instance, beside any that are running. */
     void start(Path built, SecuredCluster cluster, Map<String, String> settings) throws IOException {
         String token = cluster.tokens.named(
                 name,
@@ -124,25 +124,37 @@ final class ExampleService implements AutoCloseable {
                         "REPLICATEDLOG_CLIENT_TOKEN_FILE",
                         Files.writeString(built.resolve("token"), token).toString());
         settings.forEach(command::with);
-        program = command.start();
+        started++;
+        instances.add(new Instance(command.start(), LOGS.resolve(name + "-" + started + ".log")));
     }
 
     Program program() {
-        return program;
+        return instances.getFirst().program();
     }
 
-    /** Sends SIGTERM, and keeps the output in {@code target}. */
+    /** Sends a signal, such as STOP or CONT, to the first instance. */
+    void signal(String signal) {
+        Command.run("kill", "-" + signal, "" + program().handle().pid());
+    }
+
+    /** Sends SIGTERM to the newest instance. */
     void stop() throws IOException {
-        try (Program running = program) {
-            program = null;
-            running.terminate();
-            running.awaitStatus();
-            Files.writeString(Path.of("target", "service-" + name + ".log"), running.printed());
+        Program newest = instances.getLast().program();
+        newest.terminate();
+        newest.awaitStatus();
+        saveLogs();
+        instances.removeLast().program().close();
+    }
+
+    void saveLogs() throws IOException {
+        for (Instance instance : instances) {
+            Files.writeString(instance.log(), instance.program().printed());
         }
     }
 
+    /** Returns the order of each row. */
     List<String> rows() {
-        return db.sql("SELECT id FROM " + table);
+        return db.sql("SELECT " + ("orders".equals(name) ? "id" : "order_id") + " FROM " + table);
     }
 
     String health() {
@@ -151,8 +163,13 @@ final class ExampleService implements AutoCloseable {
 
     /** Returns the status and the body, or the failure. */
     String call(String method, String path) {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .timeout(Duration.ofSeconds(30))
+        return call(method, path, Map.of());
+    }
+
+    String call(String method, String path, Map<String, String> headers) {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path));
+        headers.forEach(builder::header);
+        HttpRequest request = builder.timeout(Duration.ofSeconds(30))
                 .method(method, BodyPublishers.noBody())
                 .build();
         return HTTP.sendAsync(request, BodyHandlers.ofString())
@@ -164,9 +181,9 @@ final class ExampleService implements AutoCloseable {
     @Override
     public void close() throws IOException {
         try (postgres) {
-            if (program != null) {
-                stop();
-            }
+            saveLogs();
+        } finally {
+            Closing.all(instances.stream().map(Instance::program).toList());
         }
     }
 }

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import io.replicatedlog.system.fixture.Program;
+import io.replicatedlog.system.fixture.ReleaseRepository;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -42,6 +44,18 @@ class FirstServiceIT {
             Files.writeString(folder.resolve(file.group(1)), file.group(2));
         }
         classPath = folder + ":" + System.getProperty("java.class.path");
+    }
+
+    @Test
+    void shouldBuildWithTheMavenRepositoryOfARelease() throws IOException {
+        for (String name : List.of("src/main/java/Shipping.java", "src/test/java/ShippingTest.java")) {
+            Path file = folder.resolve(name);
+            Files.createDirectories(file.getParent());
+            Files.move(folder.resolve(file.getFileName()), file);
+        }
+
+        assertThat(new ReleaseRepository(folder, PAGE).maven("test").in(folder).output())
+                .contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
     }
 
     @Test
