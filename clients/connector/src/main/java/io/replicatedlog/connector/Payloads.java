@@ -24,6 +24,10 @@ record Payloads(Function<Class<?>, EventMapper> mappers) {
 
     /** The function returns no payload for an ignored type. */
     Function<Delivery, Optional<?>> decoder(ServiceSettings settings, LogClient log) {
+        if (settings.isOn("erasures", false) && !settings.orElse(PAYLOAD, "text", "entry"::equals)) {
+            throw new IllegalArgumentException(settings.nameOf("erasures") + " needs " + settings.nameOf(PAYLOAD)
+                    + "=entry, because only a Delivery can represent an erasure");
+        }
         return settings.orElse(PAYLOAD, "text", name -> {
             Class<?> type = load(name);
             if (areEvents(type)) {

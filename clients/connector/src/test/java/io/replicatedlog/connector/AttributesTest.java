@@ -41,6 +41,8 @@ class AttributesTest {
             orders | consumer=a,parallel=0            | orders.parallel cannot be "0". Invalid parallel
             orders | consumer=a,max-unacknowledged=0  | orders.max-unacknowledged cannot be "0". Invalid maxUn
             orders | consumer=a,from=17               | orders.from cannot be "17". Expected start or end
+            orders | consumer=a,erasures=true         | orders.erasures needs mp.messaging.incoming.orders.payload=entry
+            orders | consumer=a,inbox=true            | orders.inbox is not supported
             v1.new | consumer=a,attempts=0            | "v1.new".attempts cannot be "0".
             """)
     void shouldRefuseAnIncomingChannel(String channel, String settings, String message) {
@@ -53,11 +55,12 @@ class AttributesTest {
     void shouldPassEachAttributeToTheConsumer() {
         assertThat(readIncoming(
                                 "orders",
-                                "consumer=a,attempts=2,lease-ms=3000,max-unacknowledged=1,pause-after=4,from=end,outage-on=java.io.IOException")
+                                "consumer=a,payload=entry,erasures=true,attempts=2,lease-ms=3000,max-unacknowledged=1,pause-after=4,from=end,outage-on=java.io.IOException")
                         .options())
                 .usingRecursiveComparison()
                 .isEqualTo(new ConsumerOptions()
                         .onDemand()
+                        .withErasures()
                         .outageOnJdbc()
                         .outageOnLog()
                         .outageOn(IOException.class)

@@ -37,7 +37,7 @@ public final class ConsumerSettings {
                             option.getKey(), value -> option.getValue().apply(before, value))
                     .orElse(before);
         }
-        return options;
+        return settings.isOn("erasures", false) ? options.withErasures() : options;
     }
 
     public static <E> Events<E> ignoring(ServiceSettings settings, Events<E> events) {

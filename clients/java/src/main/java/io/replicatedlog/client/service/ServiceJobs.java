@@ -5,18 +5,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 
 /** The outbox and the mirrors of a service. Thread-safe. */
 public final class ServiceJobs {
+    /** The longest time for which an unresponsive database delays startup. */
+    private static final long CREATION_SECONDS = 10;
+
     private final List<TableJob> jobs;
+    private final List<Runnable> tableCreations;
 
     /** Checks the settings, and starts no job. The parameters are those of {@link TableJob.Source#read}. */
     public ServiceJobs(ServiceSettings settings, Function<String, DataSource> pools) {
         boolean hasJobs = settings.text("outbox.name").isPresent()
                 || !settings.group("mirror").groupsWith("streams").isEmpty();
         jobs = hasJobs ? source().read(settings, pools) : List.of();
+        ServiceSettings inbox = settings.group("inbox");
+        tableCreations = inbox.isOn("create", false) || hasJobs ? source().tableCreations(settings, pools) : List.of();
+        List.of("table", "data-source").forEach(inbox::accept);
+        inbox.warnOfUnknown(); // a service that uses the inbox also fails
         settings.group("outbox").refuseUnknown();
         settings.group("mirror").refuseUnknown();
     }
@@ -25,11 +37,34 @@ public final class ServiceJobs {
         return ServiceLoader.load(TableJob.Source.class)
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        "replicatedlog.outbox.* and replicatedlog.mirror.* need the library replicated-log-postgres"));
+                        "replicatedlog.inbox.*, replicatedlog.outbox.* and replicatedlog.mirror.* need the library replicated-log-postgres"));
     }
 
+    /** Creates missing tables where the settings ask for it, then starts the jobs. If that creation fails, jobs and consumers retry it. */
     public void start() {
+        createTables();
         jobs.forEach(TableJob::start);
+    }
+
+    /** Other threads do the work, because a pool can block without limit, and the caller may be in a transaction. */
+    private void createTables() {
+        ExecutorService threads = Executors.newCachedThreadPool(task -> {
+            Thread thread = new Thread(null, task, "replicated-log-tables", 0, false);
+            thread.setDaemon(true);
+            return thread;
+        });
+        tableCreations.forEach(threads::execute);
+        threads.shutdown();
+        try {
+            if (!threads.awaitTermination(CREATION_SECONDS, TimeUnit.SECONDS)) {
+                Logger.getLogger(TableJob.class.getName())
+                        .warning("The database has not created the tables within " + CREATION_SECONDS + " s. Startup continues");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            threads.shutdownNow();
+        }
     }
 
     public void stop() {

@@ -1,6 +1,7 @@
 package io.replicatedlog.client.service;
 
 import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -121,14 +123,34 @@ public final class ServiceSettings {
 
     /** @throws IllegalArgumentException if a setting of this group was not read so far */
     public void refuseUnknown() {
+        List<String> unknown = unknown();
+        if (!unknown.isEmpty()) {
+            throw new IllegalArgumentException(unknown.get(0));
+        }
+    }
+
+    /** Logs each setting of this group that was not read so far. For groups in which an earlier release accepted any name. */
+    public void warnOfUnknown() {
+        unknown().forEach(Logger.getLogger(ServiceSettings.class.getName())::warning);
+    }
+
+    private List<String> unknown() {
         Pattern own = Pattern.compile(anySpelling(prefix));
+        Map<String, String> messages = new LinkedHashMap<>();
         for (String name : names) {
             if (own.matcher(name).lookingAt() && !known.contains(plain(name))) {
-                throw new IllegalArgumentException(
+                messages.putIfAbsent(
+                        plain(name),
                         name + " has no effect: it is misspelled, or belongs to a missing listener, outbox or mirror."
-                                + " docs/develop/java-frameworks.md lists the settings");
+                                + " docs/reference/service-settings.md lists the settings");
             }
         }
+        return List.copyOf(messages.values());
+    }
+
+    /** Returns whether two whole names differ only in case, punctuation or a list index. */
+    public static boolean areAlike(String one, String other) {
+        return plain(one).equals(plain(other));
     }
 
     static String[] list(String value) {

@@ -27,5 +27,10 @@ public interface TableJob {
          * @param pools takes a name, which is empty for the default; throws an {@link IllegalArgumentException} if there is no such pool
          */
         List<TableJob> read(ServiceSettings settings, Function<String, DataSource> pools);
+
+        /** Returns a task for each inbox, outbox and mirror that is to create its missing tables. A task logs its own failure. */
+        default List<Runnable> tableCreations(ServiceSettings settings, Function<String, DataSource> pools) {
+            return List.of();
+        }
     }
 }

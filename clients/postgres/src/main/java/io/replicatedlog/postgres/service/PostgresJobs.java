@@ -6,33 +6,31 @@ import io.replicatedlog.client.service.TableJob;
 import io.replicatedlog.log.Age;
 import io.replicatedlog.log.StreamName;
 import io.replicatedlog.log.StreamPattern;
+import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.postgres.mirror.Mirror;
 import io.replicatedlog.postgres.outbox.Relay;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 
 /** Makes the jobs of {@code replicatedlog.outbox.*} and {@code replicatedlog.mirror.*}. {@link java.util.ServiceLoader} finds this class. */
 public final class PostgresJobs implements TableJob.Source {
 
+    private static final Logger LOG = Logger.getLogger(TableJob.class.getName());
+
     private record Described(String name, ServiceSettings settings, Schema schema, BackgroundRun.Plan plan) {}
 
     @Override
     public List<TableJob> read(ServiceSettings all, Function<String, DataSource> pools) {
-        List<Described> described = new ArrayList<>();
-        if (all.text("outbox.name").isPresent()) {
-            described.add(outbox(all.group("outbox")));
-        }
-        ServiceSettings mirrors = all.group("mirror");
-        mirrors.groupsWith("streams").forEach(name -> described.add(mirror(name, mirrors.group(name))));
-
         List<TableJob> jobs = new ArrayList<>();
-        for (Described job : described) {
+        for (Described job : describe(all)) {
             boolean creates = job.settings().isOn("create", false);
             boolean isEnabled = job.settings().isOn("enabled", true);
             job.settings()
@@ -48,6 +46,47 @@ public final class PostgresJobs implements TableJob.Source {
                             job.plan())));
         }
         return jobs;
+    }
+
+    @Override
+    public List<Runnable> tableCreations(ServiceSettings all, Function<String, DataSource> pools) {
+        List<Runnable> creations = new ArrayList<>();
+        for (Described job : describe(all)) {
+            if (job.settings().isOn("create", false) && job.settings().isOn("enabled", true)) {
+                creations.add(creation(job.name(), job.schema(), job.settings().orElse("data-source", "", pools)));
+            }
+        }
+        ServiceSettings inbox = all.group("inbox");
+        if (inbox.isOn("create", false)) {
+            creations.add(creation(
+                    "inbox",
+                    inbox.orElse("table", "inbox", table -> new Schema("inbox", table)),
+                    inbox.orElse("data-source", all.text("outbox.data-source").orElse(""), pools)));
+        }
+        return creations;
+    }
+
+    private static Runnable creation(String name, Schema schema, DataSource pool) {
+        return () -> {
+            try (Database database = new Database(pool)) {
+                if (schema.create(database)) {
+                    LOG.info(() -> name + ": Created the table " + schema.table());
+                }
+            } catch (SQLException | RuntimeException e) {
+                String cause = e instanceof SQLException sql ? Database.cause(sql) : e.getMessage();
+                LOG.warning(() -> name + ": Cannot create the table " + schema.table() + " yet: " + cause);
+            }
+        };
+    }
+
+    private static List<Described> describe(ServiceSettings all) {
+        List<Described> described = new ArrayList<>();
+        if (all.text("outbox.name").isPresent()) {
+            described.add(outbox(all.group("outbox")));
+        }
+        ServiceSettings mirrors = all.group("mirror");
+        mirrors.groupsWith("streams").forEach(name -> described.add(mirror(name, mirrors.group(name))));
+        return described;
     }
 
     private static Described outbox(ServiceSettings settings) {
