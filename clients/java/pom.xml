@@ -66,6 +66,12 @@
       <artifactId>microprofile-health-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>io.smallrye.config</groupId>
+      <artifactId>smallrye-config</artifactId>
+      <version>3.16.0</version>
+      <scope>test</scope>
+    </dependency>
 
     <!-- The mappers of typed events, which the client finds by reflection. -->
     <dependency>

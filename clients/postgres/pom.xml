@@ -14,7 +14,7 @@
   <artifactId>replicated-log-postgres</artifactId>
 
   <name>Replicated Log beside PostgreSQL</name>
-  <description>The outbox and the mirror, for the commands and for services.</description>
+  <description>The inbox, the outbox and the mirror, for the commands and for services.</description>
 
   <properties>
     <source.folder>src</source.folder>
@@ -37,6 +37,31 @@
       <version>${postgresql.version}</version>
       <!-- Only the commands connect by themselves. A service has its own driver. -->
       <optional>true</optional>
+    </dependency>
+
+    <!-- For io.replicatedlog.postgres.cdi and OpenTelemetryTracing alone: the application's platform has them. -->
+    <dependency>
+      <groupId>jakarta.enterprise</groupId>
+      <artifactId>jakarta.enterprise.cdi-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>jakarta.transaction</groupId>
+      <artifactId>jakarta.transaction-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+      <version>${opentelemetry.version}</version>
+      <scope>provided</scope>
+    </dependency>
+
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-sdk</artifactId>
+      <version>${opentelemetry.version}</version>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -1,6 +1,8 @@
 package io.replicatedlog.client.cdi;
 
 import io.replicatedlog.client.EventMapper;
+import jakarta.enterprise.context.ContextNotActiveException;
+import jakarta.enterprise.inject.AmbiguousResolutionException;
 import jakarta.enterprise.inject.Default;
 import jakarta.enterprise.inject.literal.NamedLiteral;
 import jakarta.enterprise.inject.spi.Bean;
@@ -28,8 +30,18 @@ public final class ApplicationBeans {
                 .map(bean -> type.cast(beans.getReference(bean, type, beans.createCreationalContext(bean))));
     }
 
+    /** Returns the shared instance of a bean if the application has used it. Never creates one. */
+    <T> Optional<T> existing(Class<T> type) {
+        try {
+            return Optional.<Bean<?>>ofNullable(beans.resolve(beans.getBeans(type)))
+                    .map(bean -> type.cast(beans.getContext(bean.getScope()).get(bean)));
+        } catch (AmbiguousResolutionException | ContextNotActiveException e) {
+            return Optional.empty();
+        }
+    }
+
     /** @param name of a bean or in JNDI; empty for the default */
-    DataSource pool(String name) {
+    public DataSource pool(String name) {
         return find(DataSource.class, name.isEmpty() ? Default.Literal.INSTANCE : NamedLiteral.of(name))
                 .orElseGet(() -> {
                     try {

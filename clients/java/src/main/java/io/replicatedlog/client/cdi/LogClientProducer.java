@@ -22,7 +22,7 @@ import org.eclipse.microprofile.config.Config;
  * }</pre>
  *
  * <p>The settings come from MicroProfile Config. {@code replicatedlog.client.nodes} is required: the URLs of the nodes,
- * separated by commas. {@code docs/develop/java-frameworks.md} lists the others.
+ * separated by commas. {@code docs/reference/service-settings.md} lists the others.
  *
  * <p>An application that needs other settings produces its own client, which replaces this one:
  *
@@ -56,7 +56,7 @@ public class LogClientProducer {
 
     @PostConstruct
     void open() {
-        ServiceSettings settings = settings(config);
+        ServiceSettings settings = new ConfigValues(config).settings();
         client = ClientSettings.builder(settings)
                 .executor(executor)
                 .mappers(new ApplicationBeans(beans)::mapperFor)
@@ -66,12 +66,6 @@ public class LogClientProducer {
         } catch (IllegalArgumentException e) { // earlier releases have allowed an application its own settings there
             Logger.getLogger(LogClientProducer.class.getName()).warning(e.getMessage());
         }
-    }
-
-    static ServiceSettings settings(Config config) {
-        return ServiceSettings.of(
-                name -> config.getOptionalValue(name, String.class),
-                () -> config.getPropertyNames().iterator());
     }
 
     @PreDestroy

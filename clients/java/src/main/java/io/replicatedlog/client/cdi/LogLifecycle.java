@@ -29,14 +29,14 @@ class LogLifecycle {
     @Inject
     Instance<LogClient> client;
 
-    private ServiceJobs jobs;
-    private boolean decidesReadiness;
+    private volatile ServiceJobs jobs;
+    private volatile boolean decidesReadiness;
 
-    /** Empty unless the settings name nodes. It is written last, and so publishes the other fields. */
+    /** Empty unless the settings name nodes. */
     private volatile Optional<LogClient> log = Optional.empty();
 
     void start(@Observes @Priority(Interceptor.Priority.LIBRARY_AFTER) Startup event) {
-        ServiceSettings settings = LogClientProducer.settings(config);
+        ServiceSettings settings = new ConfigValues(config).settings();
         ApplicationBeans beans = new ApplicationBeans(container);
         jobs = new ServiceJobs(settings, beans::pool);
         decidesReadiness = settings.isOn("health.readiness", false);
@@ -49,14 +49,19 @@ class LogLifecycle {
 
     /** Runs after the connector has stopped its channels. */
     void stop(@Observes @Priority(Interceptor.Priority.LIBRARY_AFTER + 1) Shutdown event) {
-        log.ifPresent(LogClient::closeConsumers);
+        usedClient().ifPresent(LogClient::closeConsumers);
         if (jobs != null) {
             jobs.stop();
         }
     }
 
     Map<String, String> problems() {
-        return log.map(shared -> jobs.problemsWith(shared)).orElse(Map.of());
+        return jobs == null ? Map.of() : usedClient().map(jobs::problemsWith).orElse(Map.of());
+    }
+
+    /** An application's own client needs no setting, and its producer may not work before the first use. */
+    private Optional<LogClient> usedClient() {
+        return log.or(() -> new ApplicationBeans(container).existing(LogClient.class));
     }
 
     boolean decidesReadiness() {

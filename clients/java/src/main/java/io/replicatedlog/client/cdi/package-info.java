@@ -1,7 +1,7 @@
 /**
  * The Java client as a CDI bean, for applications with Jakarta CDI and MicroProfile Config.
  *
- * <p>Start with {@link io.replicatedlog.client.cdi.LogClientProducer}. Page: {@code docs/develop/java-frameworks.md}.
+ * <p>Start with {@link io.replicatedlog.client.cdi.LogClientProducer}. Page: {@code docs/develop/liberty.md}.
  *
  * <p>A readiness check asks no node: it is down while an append waits longer than one node may take. It needs the feature
  * {@code mpHealth}. With a client of your own, which replaces the injected one:
