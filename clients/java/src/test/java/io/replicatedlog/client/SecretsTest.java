@@ -217,7 +217,7 @@ class SecretsTest {
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(),
                         new Class<?>[] {Config.class},
-                        (proxy, method, arguments) -> Optional.ofNullable(
+                        (proxy, method, arguments) -> "getPropertyNames".equals(method.getName()) ? List.of() : Optional.ofNullable(
                                         Map.of("replicatedlog.client.nodes", urls, "replicatedlog.client.token", token)
                                                 .get(arguments[0]))
                                 .map(Supplier::get)));

@@ -55,6 +55,8 @@ class InsideServiceIT extends BesideDatabase {
                 "shop",
                 "replicatedlog.outbox.create",
                 "true",
+                "replicatedlog.inbox.create",
+                "" + creates,
                 "replicatedlog.mirror.orders.streams",
                 "order-*",
                 "replicatedlog.mirror.orders.create",
@@ -128,6 +130,13 @@ class InsideServiceIT extends BesideDatabase {
         soon().untilAsserted(
                         () -> assertThat(db.sql("SELECT message FROM orders")).containsExactly("Bob"));
         soon().untilAsserted(() -> assertThat(jobs.problemsWith(client)).isEmpty());
+    }
+
+    @Test
+    void shouldCreateAllTablesBeforeStartupContinues() throws Exception {
+        start(DatabaseCommands.secondaryOf(cluster), true);
+
+        assertThat(db.sql("SELECT tablename FROM pg_tables")).contains("inbox", "outbox", "orders");
     }
 
     @Test
