@@ -11,8 +11,17 @@ import java.util.stream.Stream;
 
 /** Tells an outage of a database from a failed statement. Applications use {@link ConsumerOptions#outageOnJdbc}. */
 public final class JdbcOutage {
-    /** Connection, resources, shutdown, system; a rollback for a rival, but not for a constraint; a standby; an ended session. */
-    private static final Pattern PASSING = Pattern.compile("(08|53|57P|58|40(?!002)).*|25006|25P03");
+    /**
+     * Connection; resources, but not a limit that one statement exceeds; shutdown; system; a rollback for a rival, but not for a
+     * constraint; a standby; an ended session.
+     */
+    private static final Pattern PASSING = Pattern.compile("(08|53(?!400)|57P|58|40(?!002)).*|25006|25P03");
+
+    /**
+     * Another session holds a lock or uses the object. This is no part of {@link #mayPass}, because the connection is healthy: the
+     * relay keeps sending while locked rows delay its cleanup.
+     */
+    private static final Pattern OF_LOCK = Pattern.compile("55P03|55006");
 
     /** A refused login, or a missing database. These need an operator, but no entry causes them. */
     private static final Pattern OF_LOGIN = Pattern.compile("28...|3D000");
@@ -38,7 +47,7 @@ public final class JdbcOutage {
                 .toList();
         boolean isOfPool = all.stream().allMatch(JdbcOutage::isOfPool);
         return all.stream()
-                .filter(one -> isOfPool || mayPass(one) || isOfLogin(one))
+                .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOCK) || isOfLogin(one))
                 .findFirst()
                 .map(one -> "the database is unavailable ("
                         + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")");

@@ -19,6 +19,11 @@ class HandlerFailureTest {
         "08006, '', true",
         "57P01, '', true",
         "53300, '', true",
+        "53100, '', true",
+        "55P03, '', true",
+        "55006, '', true",
+        "53400, '', false",
+        "54000, '', false",
         "25006, '', true",
         "40P01, '', true",
         "28P01, '', true",
@@ -37,6 +42,12 @@ class HandlerFailureTest {
         assertThat(options.outageIn(failure).isPresent()).isEqualTo(isOutage);
         assertThat(options.outageIn(failure).orElse("")).doesNotContain("Ada");
         assertThat(new ConsumerOptions().outageIn(failure)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"53400, false", "55P03, false", "53100, true"})
+    void shouldNotBlameTheServerForALockOrAStatementLimit(String state, boolean isOfServer) {
+        assertThat(JdbcOutage.mayPass(new SQLException("", state))).isEqualTo(isOfServer);
     }
 
     @Test
