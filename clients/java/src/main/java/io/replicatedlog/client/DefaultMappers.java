@@ -2,7 +2,9 @@ package io.replicatedlog.client;
 
 import java.io.IOException;
 import java.lang.reflect.Method;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -73,7 +75,7 @@ final class DefaultMappers extends ClassValue<EventMapper> {
 
     private static void disable(Object mapper, String kind, String feature) throws ReflectiveOperationException {
         Class<?> type = mapper.getClass();
-        Class<?> features = Class.forName(type.getPackageName() + '.' + kind, true, type.getClassLoader());
+        Class<?> features = sibling(type, kind);
         type.getMethod("disable", features)
                 .invoke(mapper, features.getField(feature).get(null));
     }
@@ -88,8 +90,47 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         boolean isJackson = !JSON_BINDING.equals(type.getName());
         Method write = type.getMethod(isJackson ? "writeValueAsString" : "toJson", Object.class);
         Method read = type.getMethod(isJackson ? "readValue" : "fromJson", String.class, Class.class);
-        return new EventMapper(
-                event -> (String) call(mapper, write, event), (json, target) -> call(mapper, read, json, target));
+        EventMapper.Reading plain = (json, target) -> call(mapper, read, json, target);
+        return new EventMapper(event -> (String) call(mapper, write, event), isJackson ? jacksonReading(type, mapper).orElse(plain) : plain);
+    }
+
+    /**
+     * Reads as JSON Binding does: a missing primitive gets its default, and a time keeps its offset unless the application has chosen
+     * a time zone. The mapper may be a shared bean, so only a reader derived from it is configured.
+     *
+     * @return empty if this version of Jackson lacks one of the methods
+     */
+    private static Optional<EventMapper.Reading> jacksonReading(Class<?> type, Object mapper) {
+        boolean isJackson3 = JACKSON_3.equals(type.getName());
+        try {
+            Method readerFor = type.getMethod("readerFor", Class.class);
+            Class<?> readers = readerFor.getReturnType();
+            Map<Method, Object> switches = new HashMap<>();
+            Class<?> features = sibling(type, "DeserializationFeature");
+            if (isJackson3) {
+                switches.put(readers.getMethod("without", features), features.getField("FAIL_ON_NULL_FOR_PRIMITIVES").get(null));
+            }
+            Object config = type.getMethod(isJackson3 ? "deserializationConfig" : "getDeserializationConfig").invoke(mapper);
+            if (Boolean.FALSE.equals(config.getClass().getMethod("hasExplicitTimeZone").invoke(config))) {
+                switches.put(
+                        readers.getMethod("without", isJackson3 ? sibling(type, "cfg.DatatypeFeature") : features),
+                        (isJackson3 ? sibling(type, "cfg.DateTimeFeature") : features).getField("ADJUST_DATES_TO_CONTEXT_TIME_ZONE").get(null));
+            }
+            Method read = readers.getMethod("readValue", String.class);
+            return Optional.of((json, target) -> {
+                Object reader = call(mapper, readerFor, target);
+                for (Map.Entry<Method, Object> off : switches.entrySet()) {
+                    reader = call(reader, off.getKey(), off.getValue());
+                }
+                return call(reader, read, json);
+            });
+        } catch (ReflectiveOperationException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static Class<?> sibling(Class<?> type, String name) throws ClassNotFoundException {
+        return Class.forName(type.getPackageName() + '.' + name, true, type.getClassLoader());
     }
 
     private static Object call(Object mapper, Method method, Object... arguments) throws IOException {

@@ -2,7 +2,6 @@ package io.replicatedlog.client;
 
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
-import jakarta.json.JsonObjectBuilder;
 import jakarta.json.JsonString;
 import jakarta.json.JsonValue;
 import java.io.IOException;
@@ -16,13 +15,15 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Converts between the messages and the classes of {@link Events}. A message can only choose among these classes. Immutable. */
+/** Converts between the messages and the classes of {@link Events}. A message can only choose among these classes. Thread-safe. */
 final class EventClasses<E> {
-    private static final String TYPE = "type";
+    static final String TYPE = "type";
     private static final int MAX_QUOTED_CHARACTERS = 60;
 
     private final Class<E> root;
     private final EventMapper mapper;
+    private final EventReader reader;
+    private final SkippedTypes skipped;
     private final Map<String, Class<?>> classes = new TreeMap<>();
 
     /** The beginning of the messages of each class, up to the end of the type. */
@@ -39,6 +40,8 @@ final class EventClasses<E> {
                 && Stream.of(root.getDeclaredFields()).anyMatch(field -> TYPE.equals(field.getName()));
         add(root);
         this.mapper = mapper.get();
+        this.reader = new EventReader(this.mapper.reading(), hasOwnType);
+        this.skipped = new SkippedTypes(root);
     }
 
     private void add(Class<?> type) {
@@ -138,31 +141,13 @@ final class EventClasses<E> {
                     null);
         }
         try {
-            return Optional.of(root.cast(type.cast(read(message, json, type))));
+            return Optional.of(root.cast(type.cast(reader.read(message, json, type))));
         } catch (IOException | RuntimeException e) {
             throw new UnreadableEventException(place.get() + " is no " + type.getSimpleName() + hint(type), e);
         }
     }
 
-    /** Some mappers need the type, and some refuse a member that the class lacks. */
-    private Object read(String message, JsonObject json, Class<?> type) throws IOException {
-        try {
-            return mapper.reading().fromJson(message, type);
-        } catch (IOException | RuntimeException e) {
-            if (hasOwnType) {
-                throw e;
-            }
-            JsonObjectBuilder rest = ClientJson.newObject();
-            json.forEach(rest::add);
-            try {
-                return mapper.reading().fromJson(rest.remove(TYPE).build().toString(), type);
-            } catch (IOException | RuntimeException withoutType) {
-                if (String.valueOf(withoutType.getMessage())
-                        .contains("'type'")) { // Jackson misses it, so the first failure is the true one
-                    throw e;
-                }
-                throw withoutType;
-            }
-        }
+    void reportSkipped(String type) {
+        skipped.report(type);
     }
 }

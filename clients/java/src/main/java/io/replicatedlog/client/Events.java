@@ -63,11 +63,16 @@ public class Events<E> {
         return new Events<>(log, writer, reader.withTimeout(limit.toMillis()), classes, isIgnored);
     }
 
-    /** Returns these events, which skip the given types for which they have no class. {@code "*"} stands for all such types. */
+    /** Returns these events, which skip the given types for which they have no class. {@code "*"} skips all, and logs each once. */
     public Events<E> ignoring(String... types) {
         List<String> named = List.of(types);
-        return new Events<>(
-                log, writer, reader, classes, isIgnored.or(type -> named.contains(type) || named.contains("*")));
+        return new Events<>(log, writer, reader, classes, isIgnored.or(named::contains).or(type -> {
+            boolean isSkipped = named.contains("*");
+            if (isSkipped) {
+                classes.reportSkipped(type);
+            }
+            return isSkipped;
+        }));
     }
 
     /** Appends an event, and returns once a majority of the nodes has stored it. */
