@@ -59,6 +59,8 @@
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.0</spring-boot-4.version>
+    <spring-6.version>6.2.19</spring-6.version>
+    <micrometer-tracing.version>1.6.9</micrometer-tracing.version>
     <micrometer.version>1.16.9</micrometer.version>
     <h2.version>2.5.252</h2.version>
     <uplot.version>1.6.30</uplot.version>

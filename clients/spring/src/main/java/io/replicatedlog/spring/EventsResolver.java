@@ -2,6 +2,8 @@ package io.replicatedlog.spring;
 
 import io.replicatedlog.client.Events;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.Outbox;
 import java.lang.annotation.Annotation;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.annotation.QualifierAnnotationAutowireCandidateResolver;
@@ -13,7 +15,8 @@ import org.springframework.context.annotation.ContextAnnotationAutowireCandidate
 import org.springframework.core.ResolvableType;
 
 /**
- * Supplies {@link Events} for the class that an injection point names, unless the application has such a bean. A prototype bean could do
+ * Supplies the {@link Inbox}, and {@link Events} or an {@link Outbox} for the class that an injection point names,
+ * unless the application has such a bean. A prototype bean could do
  * that too, but it would fail each program that lists all beans.
  */
 final class EventsResolver extends ContextAnnotationAutowireCandidateResolver {
@@ -31,11 +34,16 @@ final class EventsResolver extends ContextAnnotationAutowireCandidateResolver {
 
     @Override
     public Object getSuggestedValue(DependencyDescriptor place) {
-        if (place.getDependencyType() == Events.class) {
+        Class<?> wanted = place.getDependencyType();
+        if (wanted == Events.class || wanted == Outbox.class || wanted == Inbox.class) {
             ResolvableType type = place.getResolvableType();
             Class<?> events = type.resolveGeneric(0);
-            if (events != null && BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type).length == 0) {
-                return beans.getBean(LogClient.class).events(events);
+            boolean hasBean = BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, type).length > 0;
+            if (!hasBean && wanted == Inbox.class) {
+                return beans.getBean(Messaging.class).injectedInbox();
+            }
+            if (!hasBean && events != null) {
+                return wanted == Events.class ? beans.getBean(LogClient.class).events(events) : beans.getBean(Messaging.class).outbox(events);
             }
         }
         return others.getSuggestedValue(place);

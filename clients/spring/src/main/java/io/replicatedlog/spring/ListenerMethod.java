@@ -1,13 +1,17 @@
 package io.replicatedlog.spring;
 
 import io.replicatedlog.client.DeliveredEvent;
+import io.replicatedlog.client.EventHandler;
 import io.replicatedlog.client.Events;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.Delivery;
+import io.replicatedlog.client.consumer.EntryHandler;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.client.service.ConsumerSettings;
 import io.replicatedlog.client.service.ServiceSettings;
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.Tracing;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -18,8 +22,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -36,6 +43,8 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** A checked method with {@link LogListener}. Immutable. */
 final class ListenerMethod {
+    private static final Log LOG = LogFactory.getLog(LogListener.class);
+
     private final Method declared;
     private final Object bean;
 
@@ -48,7 +57,10 @@ final class ListenerMethod {
     private final LogClient log;
     private final ClassLoader loader;
     private final List<ListenerObserver> observers;
-    private final Supplier<LogConsumer> consumer;
+    private final Tracing tracing;
+    private final Optional<Inbox> inbox;
+    private final ConsumerOptions configured;
+    private final Function<ConsumerOptions, LogConsumer> consumer;
 
     /** Also creates lazy beans that have a listener. */
     static List<ListenerMethod> allOf(ConfigurableListableBeanFactory beans, ServiceSettings settings, LogClient log) {
@@ -110,6 +122,13 @@ final class ListenerMethod {
         this.loader = beans.getBeanClassLoader();
         this.observers = beans.getBeanProvider(ListenerObserver.class).stream().toList();
         this.isEnabled = all.group(name).isOn("enabled", true);
+        Messaging messaging = beans.getBean(Messaging.class);
+        this.tracing = messaging.tracing();
+        this.inbox = mark.inbox() && isEnabled ? Optional.of(messaging.inboxOf(name, method, type)) : Optional.empty();
+        if (!mark.inbox() && ClassUtils.isPresent("org.springframework.transaction.TransactionManager", loader)) {
+            DeclaredTransaction.of(beans, method, type).map(DeclaredTransaction::committingExceptions).ifPresent(this::warnOfCommitAfter);
+        }
+        this.configured = ConsumerSettings.options(all.group(name));
         this.consumer = consumerOf(ResolvableType.forMethodParameter(method, 0, type), all.group(name));
     }
 
@@ -121,26 +140,40 @@ final class ListenerMethod {
                 .orElse(method);
     }
 
-    private Supplier<LogConsumer> consumerOf(ResolvableType parameter, ServiceSettings settings) {
-        ConsumerOptions options = ConsumerSettings.options(settings);
-        Class<?> type = parameter.toClass();
-        if (type == Delivery.class || type == String.class) {
-            return () ->
-                    log.consume(name, streams, options, entry -> call(type == String.class ? entry.message() : entry));
+    private void warnOfCommitAfter(List<String> exceptions) {
+        if (!exceptions.isEmpty()) {
+            LOG.warn(nameOf(declared) + " declares " + String.join(", ", exceptions) + ", after which Spring commits the partial work, and the entry is retried."
+                    + " Use inbox = true, or @Transactional(rollbackFor = Exception.class)");
         }
-        boolean isWhole = type == DeliveredEvent.class;
+    }
+
+    private Function<ConsumerOptions, LogConsumer> consumerOf(ResolvableType parameter, ServiceSettings settings) {
+        Class<?> type = parameter.toClass();
+        boolean isWhole = type == DeliveredEvent.class || type == Delivery.class;
+        require(!settings.isOn("erasures", false) || isWhole, () -> "With " + settings.nameOf("erasures") + ", its parameter must be a DeliveredEvent or a Delivery, because an erasure is not an event");
+        if (type == Delivery.class || type == String.class) {
+            return options -> consumeEntries(options, entry -> call(isWhole ? entry : entry.message()));
+        }
         Events<?> events = ConsumerSettings.ignoring(
                 settings, log.events((isWhole ? parameter.getGeneric(0) : parameter).toClass()));
-        return () -> events.consume(name, streams, options, entry -> call(isWhole ? entry : entry.data()));
+        return options -> consumeEvents(events, options, event -> call(isWhole ? event : event.data()));
+    }
+
+    private LogConsumer consumeEntries(ConsumerOptions options, EntryHandler handler) {
+        return inbox.isPresent() ? inbox.get().consume(name, streams, options, handler) : log.consume(name, streams, options, entry -> tracing.inSpan(name, entry, handler));
+    }
+
+    private <E> LogConsumer consumeEvents(Events<E> events, ConsumerOptions options, EventHandler<E> handler) {
+        return inbox.isPresent() ? inbox.get().consume(name, streams, events, options, handler) : events.consume(name, streams, options, event -> tracing.inSpan(name, event.delivery(), any -> handler.handle(event)));
     }
 
     /** @return empty if a setting switches this listener off */
-    Optional<LogConsumer> start() {
+    Optional<LogConsumer> start(Duration closeTimeout) {
         if (!isEnabled) {
             return Optional.empty();
         }
         observers.forEach(observer -> observer.started(name, log));
-        return Optional.of(naming(declared, consumer));
+        return Optional.of(naming(declared, () -> consumer.apply(configured.closeTimeout(closeTimeout))));
     }
 
     private void call(Object argument) throws Exception {

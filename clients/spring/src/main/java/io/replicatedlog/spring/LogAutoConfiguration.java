@@ -1,30 +1,32 @@
 package io.replicatedlog.spring;
 
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.tracing.Tracer;
 import io.replicatedlog.client.EventMapper;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.LogClientBuilder;
 import io.replicatedlog.client.service.ClientSettings;
 import io.replicatedlog.client.service.ServiceSettings;
-import java.util.List;
+import io.replicatedlog.postgres.messaging.Tracing;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.autoconfigure.context.LifecycleProperties;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.core.env.Environment;
 
 /** The beans of the starter. */
 @AutoConfiguration
@@ -32,22 +34,7 @@ public class LogAutoConfiguration {
 
     @Bean
     ServiceSettings replicatedLogSettings(ConfigurableEnvironment environment) {
-        List<String> names = environment.getPropertySources().stream()
-                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
-                        ? Stream.of(listed.getPropertyNames())
-                        : Stream.empty())
-                .toList();
-        Binder binder = Binder.get(environment);
-        // The binder knows the lists of YAML and every spelling of a name, but it ignores a placeholder without a
-        // value.
-        return ServiceSettings.of(
-                name -> Optional.ofNullable(environment.getProperty(name))
-                        .or(() -> Optional.ofNullable(binder.bind(
-                                                ConfigurationPropertyName.adapt(name, '.'),
-                                                Bindable.listOf(String.class))
-                                        .orElse(null))
-                                .map(values -> environment.resolveRequiredPlaceholders(String.join(",", values)))),
-                names);
+        return EnvironmentSettings.of(environment);
     }
 
     @Bean
@@ -69,8 +56,31 @@ public class LogAutoConfiguration {
 
     @Bean
     @Lazy(false)
-    LogLifecycle replicatedLogLifecycle(ServiceSettings settings, ConfigurableListableBeanFactory beans) {
-        return new LogLifecycle(settings, beans);
+    LogLifecycle replicatedLogLifecycle(ServiceSettings settings, ConfigurableListableBeanFactory beans, Messaging messaging, Environment environment) {
+        Duration shutdownTimeout = Binder.get(environment).bindOrCreate("spring.lifecycle", LifecycleProperties.class).getTimeoutPerShutdownPhase();
+        return new LogLifecycle(settings, beans, messaging, shutdownTimeout);
+    }
+
+    @Bean
+    Messaging replicatedLogMessaging(ServiceSettings settings, ConfigurableListableBeanFactory beans) {
+        return new Messaging(settings, beans);
+    }
+
+    @Bean
+    @Lazy(false)
+    MigratedDatabase replicatedLogMigratedDatabase() {
+        return new MigratedDatabase();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(Tracer.class)
+    static class Spans {
+        @Bean
+        @ConditionalOnMissingBean
+        Tracing replicatedLogTracing(ObjectProvider<Tracer> tracers) {
+            Tracer tracer = tracers.getIfUnique(() -> Tracer.NOOP);
+            return tracer == Tracer.NOOP ? Tracing.NONE : new MicrometerTracing(tracer);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -84,13 +94,15 @@ public class LogAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
+    @Conditional(HealthSettings.IndicatorNeeded.class)
     static class HealthOfBoot3 {
         @Bean
         @ConditionalOnMissingBean(name = "replicatedLogHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator replicatedLogHealthIndicator(LogLifecycle lifecycle) {
+        org.springframework.boot.actuate.health.HealthIndicator replicatedLogHealthIndicator(LogLifecycle lifecycle, Environment environment) {
+            HealthSettings health = new HealthSettings(environment);
             return () -> {
-                Map<String, String> problems = lifecycle.problems();
-                return org.springframework.boot.actuate.health.Health.status(problems.isEmpty() ? "UP" : "DOWN")
+                Map<String, String> problems = health.details(lifecycle);
+                return org.springframework.boot.actuate.health.Health.status(health.status(problems))
                         .withDetails(problems)
                         .build();
             };
@@ -99,14 +111,16 @@ public class LogAutoConfiguration {
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.boot.health.contributor.HealthIndicator")
+    @Conditional(HealthSettings.IndicatorNeeded.class)
     static class HealthOfBoot4 {
         @Bean
         @ConditionalOnMissingBean(name = "replicatedLogHealthIndicator")
         org.springframework.boot.health.contributor.HealthIndicator replicatedLogHealthIndicator(
-                LogLifecycle lifecycle) {
+                LogLifecycle lifecycle, Environment environment) {
+            HealthSettings health = new HealthSettings(environment);
             return () -> {
-                Map<String, String> problems = lifecycle.problems();
-                return org.springframework.boot.health.contributor.Health.status(problems.isEmpty() ? "UP" : "DOWN")
+                Map<String, String> problems = health.details(lifecycle);
+                return org.springframework.boot.health.contributor.Health.status(health.status(problems))
                         .withDetails(problems)
                         .build();
             };

@@ -2,55 +2,99 @@ package io.replicatedlog.spring;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.client.service.ConsumerSettings;
 import io.replicatedlog.client.service.ServiceJobs;
 import io.replicatedlog.client.service.ServiceSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.sql.DataSource;
-import org.springframework.beans.BeansException;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
 /** Runs listeners and jobs between the start of all beans and the end of the first one. It can start again after a stop. Thread-safe. */
-final class LogLifecycle implements SmartLifecycle, ApplicationListener<ContextClosedEvent> {
+final class LogLifecycle implements SmartLifecycle, ApplicationListener<ApplicationEvent> {
+    private static final Log LOG = LogFactory.getLog(LogListener.class);
+
+    /** The most that a consumer accepts. */
+    private static final long MAX_CLOSE_TIMEOUT_MS = Duration.ofHours(1).toMillis();
+
     private final ServiceSettings settings;
     private final ConfigurableListableBeanFactory beans;
+    private final Messaging messaging;
+    private final Duration closeTimeout;
     private final List<LogConsumer> consumers = new ArrayList<>();
     private volatile Optional<Running> running = Optional.empty();
+    private boolean isPaused;
 
     private record Running(LogClient log, ServiceJobs jobs) {}
 
-    LogLifecycle(ServiceSettings settings, ConfigurableListableBeanFactory beans) {
+    LogLifecycle(ServiceSettings settings, ConfigurableListableBeanFactory beans, Messaging messaging, Duration shutdownTimeout) {
         this.settings = settings;
         this.beans = beans;
+        this.messaging = messaging;
+        this.closeTimeout = Duration.ofMillis(Math.max(0, Math.min(shutdownTimeout.toMillis(), MAX_CLOSE_TIMEOUT_MS)));
     }
 
     @Override
     public synchronized void start() {
         LogClient log = beans.getBean(LogClient.class);
-        ServiceJobs jobs = new ServiceJobs(settings, this::pool);
+        ServiceJobs jobs = new ServiceJobs(settings, messaging::pool);
+        new LazyListeners(beans).create();
         List<ListenerMethod> listeners = ListenerMethod.allOf(beans, settings.group("consumer"), log);
-        settings.group("consumer").refuseUnknown();
+        messaging.requireTransactionManagers();
+        acceptDisabledConsumers();
+        if (!messaging.isInboxInjected()) {
+            settings.group("consumer").refuseUnknown();
+        }
+        isPaused = false;
         running = Optional.of(new Running(log, jobs));
         try {
-            listeners.forEach(listener -> listener.start().ifPresent(consumers::add));
-            jobs.start();
+            jobs.start(); // creates the tables that the listeners use
+            listeners.forEach(listener -> listener.start(closeTimeout).ifPresent(consumers::add));
         } catch (RuntimeException e) {
             stop();
             throw e;
         }
     }
 
-    private DataSource pool(String name) {
+    /** Their listeners may belong to an inactive profile. */
+    private void acceptDisabledConsumers() {
+        for (String name : settings.group("consumer").groupsWith("enabled")) {
+            ServiceSettings consumer = settings.group("consumer").group(name);
+            if (consumer.isOn("enabled", true)) {
+                continue;
+            }
+            ConsumerSettings.options(consumer);
+            List.of("ignore", "id-field").forEach(consumer::text);
+        }
+    }
+
+    /** A runner may start consumers on an injected inbox, and other code may do so even later. */
+    private void warnOfUnusedSettings() {
         try {
-            return name.isEmpty() ? beans.getBean(DataSource.class) : beans.getBean(name, DataSource.class);
-        } catch (BeansException e) {
-            // With this cause, Spring Boot would print only its own analysis, without the name of the setting.
-            throw new IllegalArgumentException("Expected the name of a DataSource: " + e.getMessage());
+            settings.group("consumer").refuseUnknown();
+        } catch (IllegalArgumentException e) {
+            LOG.warn(e.getMessage());
+        }
+    }
+
+    synchronized void pause() {
+        isPaused |= isRunning();
+        stop();
+    }
+
+    /** Undoes a pause, but not a stop by the application. */
+    synchronized void resume() {
+        if (isPaused) {
+            start();
         }
     }
 
@@ -65,9 +109,11 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<ContextC
 
     /** Also ends the consumers that the application has started itself. The event of a child context arrives here too. */
     @Override
-    public void onApplicationEvent(ContextClosedEvent event) {
-        if (beans.equals(event.getApplicationContext().getAutowireCapableBeanFactory())) {
+    public void onApplicationEvent(ApplicationEvent event) {
+        if (event instanceof ContextClosedEvent closed && beans.equals(closed.getApplicationContext().getAutowireCapableBeanFactory())) {
             running.ifPresent(parts -> parts.log().closeConsumers());
+        } else if (event instanceof ApplicationReadyEvent && isRunning()) {
+            warnOfUnusedSettings();
         }
     }
 

@@ -19,4 +19,10 @@ public @interface LogListener {
 
     /** A stream, or a prefix such as {@code order-*}. It may have placeholders. */
     String streams();
+
+    /**
+     * Whether the method changes its PostgreSQL database exactly once per event. The inbox begins a transaction, records the event, calls
+     * the method and commits. Any exception rolls back, so the method needs no {@code @Transactional}.
+     */
+    boolean inbox() default false;
 }
