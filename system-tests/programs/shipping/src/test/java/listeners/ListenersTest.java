@@ -12,6 +12,8 @@ import io.replicatedlog.spring.LogListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,8 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 /** The starter on a real node, with each version of Spring Boot. */
 @KeptLog
@@ -109,6 +113,44 @@ class ListenersTest {
         assertThat(SEEN).containsExactly(restarted, "handled", "closed");
         await().until(() -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getContextClassLoader() == restarted && !thread.isDaemon()));
+    }
+
+    static class Blocked implements AutoCloseable {
+        private final CountDownLatch closed = new CountDownLatch(1);
+
+        /** Outlasts a consumer's default of 10 s. */
+        @LogListener(name = "${name}", streams = "${name}")
+        void handle(String message) throws InterruptedException {
+            SEEN.add(message);
+            SEEN.add(closed.await(12, TimeUnit.SECONDS) ? "cut off" : "finished");
+        }
+
+        @Override
+        public void close() {
+            closed.countDown();
+        }
+    }
+
+    @Test
+    void shouldGiveAHandlerTheShutdownTimeoutOfSpring(LogClient log) {
+        log.stream(name).append("begun");
+        application.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=60s").withBean(Blocked.class).run(context -> awaitSeen("begun"));
+
+        assertThat(SEEN).containsExactly("begun", "finished");
+    }
+
+    static class ByInterface {
+        @Bean
+        @Lazy
+        Consumer<DeliveredEvent<Noted>> listener() {
+            return new Generic();
+        }
+    }
+
+    @Test
+    void shouldRunALazyBeanThatIsDeclaredByItsInterface(LogClient log) {
+        log.events(Noted.class).append(name, new Noted(1));
+        application.withUserConfiguration(ByInterface.class).run(context -> awaitSeen(new Noted(1)));
     }
 
     private static void awaitSeen(Object... expected) {

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
@@ -27,7 +27,7 @@ import org.springframework.util.ClassUtils;
  * the application's packages for subtypes with a listener, and leaves all other beans lazy. Not thread-safe.
  */
 final class LazyListeners {
-    private static final Log LOG = LogFactory.getLog(LogListener.class);
+    private static final Logger LOG = Logger.getLogger(LogListener.class.getName());
 
     private static final TypeFilter HAS_LISTENER = new AbstractTypeHierarchyTraversingFilter(true, true) {
         @Override
@@ -59,7 +59,7 @@ final class LazyListeners {
                 try {
                     beans.getBean(name);
                 } catch (BeansException e) { // it may have no listener, and never be used
-                    LOG.warn("Cannot create the lazy bean " + name + ". If it has a @LogListener, that will not run", e);
+                    LOG.log(Level.WARNING, "Cannot create the lazy bean " + name + ". If it has a @LogListener, that will not run", e);
                 }
             }
         }
@@ -100,7 +100,7 @@ final class LazyListeners {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("Cannot search " + root + " for listeners. Declare each lazy bean with a @LogListener by its class", e);
+            LOG.log(Level.WARNING, "Cannot search " + root + " for listeners. Declare each lazy bean with a @LogListener by its class", e);
         }
         return found;
     }

@@ -24,9 +24,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
@@ -43,7 +42,7 @@ import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /** A checked method with {@link LogListener}. Immutable. */
 final class ListenerMethod {
-    private static final Log LOG = LogFactory.getLog(LogListener.class);
+    private static final Logger LOG = Logger.getLogger(LogListener.class.getName());
 
     private final Method declared;
     private final Object bean;
@@ -142,7 +141,7 @@ final class ListenerMethod {
 
     private void warnOfCommitAfter(List<String> exceptions) {
         if (!exceptions.isEmpty()) {
-            LOG.warn(nameOf(declared) + " declares " + String.join(", ", exceptions) + ", after which Spring commits the partial work, and the entry is retried."
+            LOG.warning(nameOf(declared) + " declares " + String.join(", ", exceptions) + ", after which Spring commits the partial work, and the entry is retried."
                     + " Use inbox = true, or @Transactional(rollbackFor = Exception.class)");
         }
     }

@@ -10,8 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.commons.logging.Log;
-import org.apache.commons.logging.LogFactory;
+import java.util.logging.Logger;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationEvent;
@@ -21,7 +20,7 @@ import org.springframework.context.event.ContextClosedEvent;
 
 /** Runs listeners and jobs between the start of all beans and the end of the first one. It can start again after a stop. Thread-safe. */
 final class LogLifecycle implements SmartLifecycle, ApplicationListener<ApplicationEvent> {
-    private static final Log LOG = LogFactory.getLog(LogListener.class);
+    private static final Logger LOG = Logger.getLogger(LogListener.class.getName());
 
     /** The most that a consumer accepts. */
     private static final long MAX_CLOSE_TIMEOUT_MS = Duration.ofHours(1).toMillis();
@@ -82,7 +81,7 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         try {
             settings.group("consumer").refuseUnknown();
         } catch (IllegalArgumentException e) {
-            LOG.warn(e.getMessage());
+            LOG.warning(e.getMessage());
         }
     }
 

@@ -19,6 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
 import org.springframework.context.annotation.ScopedProxyMode;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
@@ -126,6 +128,8 @@ class StartTest {
         "consumer.my-notes.attempts=0, consumer.my-notes.attempts",
         "consumer.my-notes.outage-on=java.lang.String, consumer.my-notes.outage-on",
         "consumer.my-nodes.attempts=1, consumer.my-nodes.attempts",
+        "consumer.my-notes.erasures=true, 'consumer.my-notes.erasures, its parameter must be'",
+        "consumer.my-notes.id-field=key, consumer.my-notes.id-field",
         "outbox.nmae=a, outbox.nmae",
         "outbox.name=a/b, outbox.name",
         "outbox.name=a, outbox.data-source",
@@ -189,6 +193,37 @@ class StartTest {
                         .untilAsserted(() -> assertThat(
                                         context.getBean(LogLifecycle.class).problems())
                                 .containsKey("consumer:my-notes")));
+    }
+
+    @Test
+    void shouldAcceptTheSettingsOfADisabledListenerThatIsAbsent() {
+        application.withPropertyValues("replicatedlog.consumer.absent.enabled=false", "replicatedlog.consumer.absent.attempts=3").run(context -> assertThat(context).hasNotFailed());
+    }
+
+    interface Notes {}
+
+    static class Hidden extends Good implements Notes {}
+
+    static class LazyBeans {
+        @Bean
+        @Lazy
+        Notes notes() {
+            return new Hidden();
+        }
+
+        @Bean
+        @Lazy
+        CharSequence unrelated() {
+            return "unused";
+        }
+    }
+
+    @Test
+    void shouldCreateOnlyTheLazyBeanWhoseInterfaceHidesAListener() {
+        application.withUserConfiguration(LazyBeans.class).run(context -> {
+            assertThat(context.getBean(LogClient.class).failedEntries()).containsOnlyKeys("my-notes");
+            assertThat(context.getBeanFactory().getSingletonNames()).doesNotContain("unrelated");
+        });
     }
 
     private static void assertFails(ApplicationContextRunner application, String text) {

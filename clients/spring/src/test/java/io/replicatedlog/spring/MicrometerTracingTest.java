@@ -1,0 +1,55 @@
+package io.replicatedlog.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.tracing.Tracer;
+import io.micrometer.tracing.brave.bridge.BraveCurrentTraceContext;
+import io.micrometer.tracing.brave.bridge.BraveTracer;
+import io.micrometer.tracing.otel.bridge.OtelCurrentTraceContext;
+import io.micrometer.tracing.otel.bridge.OtelTracer;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.replicatedlog.client.consumer.Delivery;
+import io.replicatedlog.postgres.messaging.Tracing;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MicrometerTracingTest {
+    private static final String TRACE = "00-1234567890abcdef1122334455667788-";
+    private static final String PARENT = "aabbccddeeff0011";
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-00", "-01"})
+    void shouldContinueATraceWithBrave(String flags) throws Exception {
+        try (brave.Tracing spans = brave.Tracing.newBuilder().build()) {
+            assertContinues(new BraveTracer(spans.tracer(), new BraveCurrentTraceContext(spans.currentTraceContext())), flags);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-00", "-01"})
+    void shouldContinueATraceWithOpenTelemetry(String flags) throws Exception {
+        try (SdkTracerProvider spans = SdkTracerProvider.builder().build()) {
+            assertContinues(new OtelTracer(spans.get("test"), new OtelCurrentTraceContext(), event -> {}), flags);
+        }
+    }
+
+    private static void assertContinues(Tracer tracer, String flags) throws Exception {
+        Tracing tracing = new MicrometerTracing(tracer);
+        List<String> seen = new ArrayList<>();
+        for (String message : List.of("{\"traceparent\":\"" + TRACE + PARENT + flags + "\"}", "plain text")) {
+            tracing.inSpan("billing", entry(message), any -> seen.add(tracing.traceparent().orElseThrow()));
+        }
+        assertThat(seen.get(0)).startsWith(TRACE).endsWith(flags).doesNotContain(PARENT);
+        assertThat(seen.get(1)).matches("00-\\p{XDigit}{32}-\\p{XDigit}{16}-01").doesNotStartWith(TRACE);
+        assertThat(tracing.traceparent()).isEmpty();
+    }
+
+    private static Delivery entry(String message) {
+        Map<String, Object> fields = Map.of("message", message, "offset", 7L);
+        return (Delivery) Proxy.newProxyInstance(Delivery.class.getClassLoader(), new Class<?>[] {Delivery.class}, (proxy, method, arguments) -> fields.get(method.getName()));
+    }
+}
