@@ -135,6 +135,12 @@ public class EventPortabilityTest {
         assertThat(read(Plain.class, mapper, "{'type':'plain'}")).isEqualTo(new Plain(0));
     }
 
+    /** Jackson 3.1 treats a missing primitive as this null, while 3.3 tells them apart. */
+    @Test
+    void shouldReadANullPrimitiveWithJackson3AsJackson2Does() {
+        assertThat(read(Plain.class, new JsonMapper(), "{'type':'plain','cents':null}")).isEqualTo(new Plain(0));
+    }
+
     @ParameterizedTest
     @MethodSource({"defaults", "strict"})
     void shouldReadThePortableTypesOfEveryMapper(Object mapper) {
