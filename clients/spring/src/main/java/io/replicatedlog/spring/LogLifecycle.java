@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.logging.Logger;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.ApplicationRunner;
+import org.springframework.boot.CommandLineRunner;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -48,6 +50,9 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         ServiceJobs jobs = new ServiceJobs(settings, messaging::pool);
         new LazyListeners(beans).create();
         List<ListenerMethod> listeners = ListenerMethod.allOf(beans, settings.group("consumer"), log);
+        // A lazy runner may inject the inbox, and Spring Boot is about to create it anyway.
+        beans.getBeansOfType(ApplicationRunner.class, false, false);
+        beans.getBeansOfType(CommandLineRunner.class, false, false);
         messaging.requireTransactionManagers();
         acceptDisabledConsumers();
         if (!messaging.isInboxInjected()) {

@@ -44,7 +44,9 @@ final class MicrometerTracing implements Tracing {
                 .name("process " + consumer)
                 .kind(Span.Kind.CONSUMER)
                 .tag("messaging.system", "replicated-log")
+                .tag("messaging.operation.type", "process")
                 .tag("messaging.consumer.group.name", consumer)
+                .tag("messaging.destination.name", entry.stream())
                 .tag("messaging.message.id", Long.toString(entry.offset()))
                 .start();
         Tracer.SpanInScope scope = tracer.withSpan(span);

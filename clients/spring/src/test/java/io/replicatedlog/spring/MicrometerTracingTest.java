@@ -49,7 +49,7 @@ class MicrometerTracingTest {
     }
 
     private static Delivery entry(String message) {
-        Map<String, Object> fields = Map.of("message", message, "offset", 7L);
+        Map<String, Object> fields = Map.of("message", message, "stream", "order-1", "offset", 7L);
         return (Delivery) Proxy.newProxyInstance(Delivery.class.getClassLoader(), new Class<?>[] {Delivery.class}, (proxy, method, arguments) -> fields.get(method.getName()));
     }
 }
