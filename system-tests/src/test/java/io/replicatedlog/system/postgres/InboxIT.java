@@ -1,5 +1,7 @@
 package io.replicatedlog.system.postgres;
 
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.postgres.messaging.JdbcTransactions;
@@ -87,8 +89,11 @@ class InboxIT extends BesideDatabase {
     }
 
     @Test
-    void shouldEndTheOpenTransactionOfAPausedPredecessor() {
-        CompletableFuture<Void> paused = new CompletableFuture<>();
+    void shouldEndTheOpenTransactionOfAPausedPredecessorEvenUnderAnotherRole() {
+        postgres.administer("CREATE ROLE biller ROLE app; ALTER ROLE app IN DATABASE " + db.name + " SET role = biller");
+db.sql("SET ROLE NONE; GRANT ALL ON effects, effects_n_seq TO biller; GRANT SELECT, INSERT ON inbox TO biller;"
+ + " GRANT SELECT, INSERT, UPDATE ON inbox_state TO biller");
+CompletableFuture<Void> paused = new CompletableFuture<>();
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         LogConsumer first = billing.inbox.consume("billing", "order-*", QUICK.closeTimeout(Duration.ZERO), entry -> {
             billing.save("by the paused one");
@@ -208,7 +213,8 @@ class InboxIT extends BesideDatabase {
 
     @Test
     void shouldDeadLetterHandlersThatBreakTheirTransaction() {
-        List.of("swallows", "commits", "appends").forEach(this::append);
+        Outbox<Billed> outbox = billing.startOutbox(Billed.class);
+List.of("swallows", "commits", "appends", "reuses").forEach(this::append);
         long last = append("good");
         billing.inbox.consume("billing", "order-*", QUICK.attempts(1), entry -> {
             billing.save(entry.message());
@@ -217,7 +223,11 @@ class InboxIT extends BesideDatabase {
                     case "swallows" -> Postgres.run(billing.transactions.connection(), "SELECT 1 / 0");
                     case "commits" -> billing.transactions.connection().commit();
                     case "appends" -> entry.append("order-2", "lost in a crash");
-                    default -> {}
+                    case "reuses" -> {
+outbox.erase("order-2", "a request");
+outbox.append("order-2", new Billed(2));
+}
+default -> {}
                 }
             } catch (SQLException e) {
                 // The mistake under test.
@@ -226,8 +236,14 @@ class InboxIT extends BesideDatabase {
 
         awaitPosition("billing", last);
         assertThat(billing.effects()).containsExactly("good");
-        assertThat(log.messages("failed:billing")).hasSize(3).asString().contains("use a savepoint", "Do not call commit", "Use an Outbox");
-    }
+        assertThat(log.messages("failed:billing")).hasSize(4).asString().contains("use a savepoint", "Do not call commit", "Use an Outbox", "Use another stream");
+}
+
+@Test
+void shouldFailATransactionWhoseErrorWasCaught() {
+assertThatThrownBy(() -> billing.transactions.run(() -> catchThrowable(() -> Postgres.run(billing.transactions.connection(), "SELECT 1 / 0"))))
+.hasMessageContaining("transaction is aborted");
+}
 
     @Test
     void shouldEraseAgainInARestoredDatabase() throws Exception {

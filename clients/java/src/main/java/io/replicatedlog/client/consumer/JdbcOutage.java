@@ -23,7 +23,10 @@ public final class JdbcOutage {
      */
     private static final Pattern OF_LOCK = Pattern.compile("55P03|55006");
 
-    /** A refused login, or a missing database. These need an operator, but no entry causes them. */
+    /** A pooler has moved the connection to a session with other prepared statements. */
+private static final Pattern OF_POOLER = Pattern.compile("26000|42P05");
+
+/** A refused login, or a missing database. These need an operator, but no entry causes them. */
     private static final Pattern OF_LOGIN = Pattern.compile("28...|3D000");
 
     private JdbcOutage() {}
@@ -47,10 +50,10 @@ public final class JdbcOutage {
                 .toList();
         boolean isOfPool = all.stream().allMatch(JdbcOutage::isOfPool);
         return all.stream()
-                .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOCK) || isOfLogin(one))
+                .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOCK) || has(one, OF_POOLER) || isOfLogin(one))
                 .findFirst()
                 .map(one -> "the database is unavailable ("
-                        + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")");
+                        + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")" + (has(one, OF_POOLER) ? "; behind a pooler, set prepareThreshold=0" : ""));
     }
 
     /** PostgreSQL has no state of its own for a database that is closed for maintenance. */

@@ -22,6 +22,8 @@ class HandlerFailureTest {
         "53100, '', true",
         "55P03, '', true",
         "55006, '', true",
+"26000, '', true",
+"42P05, '', true",
         "53400, '', false",
         "54000, '', false",
         "25006, '', true",

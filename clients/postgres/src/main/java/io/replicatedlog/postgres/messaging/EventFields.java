@@ -1,5 +1,9 @@
 package io.replicatedlog.postgres.messaging;
 
+import jakarta.json.JsonBuilderFactory;
+import jakarta.json.JsonValue;
+import jakarta.json.Json;
+import java.util.UUID;
 import io.replicatedlog.client.FeedEvent;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
@@ -18,7 +22,12 @@ final class EventFields {
 
     private static final Pattern TRACEPARENT = Pattern.compile("00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
 
-    private EventFields() {}
+    /** Looks for a JSON provider once, and only if needed. */
+private static final class Builders {
+static final JsonBuilderFactory FACTORY = Json.createBuilderFactory(Map.of());
+}
+
+private EventFields() {}
 
     static Optional<JsonObject> parse(String message) {
         String text = message.startsWith("\uFEFF") ? message.substring(1) : message;
@@ -41,12 +50,16 @@ final class EventFields {
     }
 
     /**
-     * Adds the fields that an event does not have itself, and keeps the rest of its text.
+     * Adds the fields that an event does not have itself, and keeps the rest of its text. An id that is {@code null} counts as none.
      *
      * @param fields whose names and values need no escapes
      */
     static String adding(String message, JsonObject own, Class<?> type, Map<String, String> fields) {
-        StringBuilder text = new StringBuilder(message.substring(0, message.lastIndexOf('}')));
+        if (JsonValue.NULL.equals(own.get(ID)) && !declares(type, ID)) {
+JsonObject rest = Builders.FACTORY.createObjectBuilder(own).remove(ID).build();
+return adding(rest.toString(), rest, type, fields);
+}
+StringBuilder text = new StringBuilder(message.substring(0, message.lastIndexOf('}')));
         String separator = own.isEmpty() ? "" : ",";
         for (Map.Entry<String, String> field : fields.entrySet()) {
             if (!own.containsKey(field.getKey()) && !declares(type, field.getKey())) {
@@ -57,10 +70,11 @@ final class EventFields {
         return text.append('}').toString();
     }
 
-    /** A mapper may leave out a field that is {@code null}, and would then read our value into it. */
+    /** A mapper may leave out a field that is {@code null}, and would then read our value into it. For an id that fits, that is wanted. */
     private static boolean declares(Class<?> type, String name) {
         return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
                 .flatMap(level -> Stream.of(level.getDeclaredFields()))
-                .anyMatch(field -> field.getName().equals(name));
+                .filter(field -> field.getName().equals(name))
+.anyMatch(field -> !ID.equals(name) || field.getType() != String.class && field.getType() != UUID.class);
     }
 }

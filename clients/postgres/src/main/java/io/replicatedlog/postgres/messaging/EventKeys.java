@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  */
 final class EventKeys {
 
-    private static final Pattern OWN = Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}");
+    private static final Pattern TIME_ORDERED = Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[78][0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}");
 
     private EventKeys() {}
 
@@ -21,22 +21,20 @@ final class EventKeys {
         return withPrefix(timeMs, UUID.randomUUID());
     }
 
-    /** The outbox's ids are unique everywhere. Any other id counts within its stream, because it may be a sequence number. */
+    /** An id counts within its stream, because it may be a sequence number, or belong to an event that goes to two streams. */
     static UUID ofId(String stream, String id) {
-        if (OWN.matcher(id).matches()) {
-            return UUID.fromString(id);
-        }
+        
         UUID hash = hash("id " + stream + " " + id);
-        return withPrefix(prefixOf(hash), hash);
+        return withPrefix(prefixOf(TIME_ORDERED.matcher(id).matches() ? UUID.fromString(id) : hash), hash);
     }
 
     static UUID ofEntry(long offset, long timestamp) {
         return withPrefix(timestamp, hash("entry " + offset));
     }
 
-    /** @param ordinal counts the events of this type that one call of the handler writes */
-    static UUID derived(String consumer, UUID cause, String type, int ordinal) {
-        return withPrefix(prefixOf(cause), hash("derived " + consumer + " " + cause + " " + ordinal + " " + type));
+    /** @param ordinal counts the events of this type that one call of the handler writes to this stream */
+    static UUID derived(String consumer, UUID cause, String stream, String type, int ordinal) {
+        return withPrefix(prefixOf(cause), hash("derived " + consumer + " " + cause + " " + ordinal + " " + stream + " " + type));
     }
 
     private static long prefixOf(UUID key) {

@@ -1,5 +1,8 @@
 package io.replicatedlog.postgres.messaging;
 
+import java.util.HashSet;
+import java.util.Set;
+import java.util.List;
 import io.replicatedlog.client.consumer.Delivery;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,7 +17,8 @@ final class HandlerScope {
     private final String consumer;
     private final UUID key;
     private final Delivery entry;
-    private final Map<String, Integer> writtenByType = new HashMap<>();
+    private final Map<List<String>, Integer> written = new HashMap<>();
+private final Set<String> erased = new HashSet<>();
 
     HandlerScope(String consumer, UUID key, Delivery entry) {
         this.consumer = consumer;
@@ -35,9 +39,17 @@ final class HandlerScope {
         }
     }
 
-    UUID nextId(String type) {
-        return EventKeys.derived(consumer, key, type, writtenByType.merge(type, 1, Integer::sum));
-    }
+    UUID nextId(String stream, String type) {
+if (erased.contains(stream)) {
+throw new IllegalStateException("An inbox handler cannot append to a stream that it has erased: after a restore, it would erase the event,"
+ + " and other inboxes would drop the new copy. Use another stream");
+}
+return EventKeys.derived(consumer, key, stream, type, written.merge(List.of(stream, type), 1, Integer::sum));
+}
+
+void noteErasure(String stream) {
+erased.add(stream);
+}
 
     Optional<String> traceparent() {
         return Tracing.traceparentOf(entry);

@@ -100,13 +100,14 @@ final class InboxTable implements CheckpointStore {
         return lockKey.map(key -> new InboxClaim(this, key, claim));
     }
 
-    /** A paused predecessor's open transaction would block its event for as long as the pause lasts. */
+    /** A paused predecessor's open transaction would block its event for as long as the pause lasts. Only the login role may end it. */
     void endRivals(int claim) {
         first("""
-                SELECT pg_terminate_backend(l.pid) FROM ${table_state} s, pg_locks l JOIN pg_stat_activity a USING (pid)
+                SELECT CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN pg_terminate_backend(l.pid) END
+                FROM ${table_state} s, pg_locks l JOIN pg_stat_activity a USING (pid)
                 WHERE s.consumer = ? AND s.claim = ? AND l.locktype = 'advisory' AND l.objsubid = 2
                 AND l.classid = s.lock_key::oid AND l.objid <> s.claim::oid
-                AND a.datname = current_database() AND a.usename = current_user""", row -> true, consumer, claim);
+                AND a.datname = current_database() AND a.usename = session_user""", row -> true, consumer, claim);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres.messaging;
 
+import java.sql.Statement;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -34,7 +35,10 @@ public final class JdbcTransactions implements Transactions {
             try {
                 current.set(guarded(connection));
                 work.run();
-                connection.commit();
+                if (HandlerScope.current().isEmpty()) { // the inbox notices a lost commit without this round trip
+requireNotAborted(connection);
+}
+connection.commit();
             } catch (Exception | Error e) {
                 try {
                     connection.rollback();
@@ -68,7 +72,14 @@ public final class JdbcTransactions implements Transactions {
         return statements.run(connection());
     }
 
-    /** An early commit would record an event whose handler can still fail. */
+    /** After a failed statement that the work has caught, PostgreSQL would silently turn the commit into a rollback. */
+private static void requireNotAborted(Connection connection) throws SQLException {
+try (Statement statement = connection.createStatement()) {
+statement.execute("SELECT 1");
+}
+}
+
+/** An early commit would record an event whose handler can still fail. */
     private static Connection guarded(Connection connection) {
         return (Connection) Proxy.newProxyInstance(JdbcTransactions.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
             boolean endsTransaction = switch (method.getName()) {

@@ -65,7 +65,7 @@ public class Outbox<E> {
         Optional<HandlerScope> scope = HandlerScope.current();
         long nowMs = System.currentTimeMillis();
         Map<String, String> fields = new TreeMap<>();
-        fields.put(EventFields.ID, scope.map(handler -> handler.nextId(own.getString("type", ""))).orElseGet(() -> EventKeys.fresh(nowMs)).toString());
+        fields.put(EventFields.ID, scope.map(handler -> handler.nextId(stream, own.getString("type", ""))).orElseGet(() -> EventKeys.fresh(nowMs)).toString());
         fields.put(EventFields.TIME, Instant.ofEpochMilli(nowMs).toString());
         tracing.traceparent()
                 .filter(EventFields::isTraceparent)
@@ -77,6 +77,7 @@ public class Outbox<E> {
     /** Erases what a stream contains so far, in the log and in the outbox, if and when the transaction commits. */
     public void erase(String stream, String reason) {
         execute("SELECT ${table_erase}(?, ?)", stream, Objects.requireNonNull(reason, "reason"));
+HandlerScope.current().ifPresent(scope -> scope.noteErasure(stream));
     }
 
     private void execute(String sql, String stream, String text) {

@@ -12,7 +12,7 @@ final class TableFailures {
 
     /** Returns whether a table, a column, a function or a privilege is missing. */
     static boolean isOfSetup(SQLException failure) {
-        return String.valueOf(failure.getSQLState()).matches("42...|3F000");
+        return String.valueOf(failure.getSQLState()).matches("42(?!P05)...|3F000");
     }
 
     /** @param kind {@code inbox} or {@code outbox} */
@@ -23,7 +23,7 @@ final class TableFailures {
         }
         String remedy = "42501".equals(failure.getSQLState())
                 ? "Grant the privileges that docs/develop/inbox.md lists"
-                : "Run the SQL of \"replicated-log " + kind + (kind.equals(schema.table()) ? "" : " --table " + schema.table())
+                : "Unless a restore is running, run the SQL of \"replicated-log " + kind + (kind.equals(schema.table()) ? "" : " --table " + schema.table())
                         + " --print-schema\" in a migration, or set replicatedlog." + kind + ".create=true";
         return new HandlerUnavailableException("the " + kind + " cannot use its tables: " + cause + ". " + remedy, failure);
     }

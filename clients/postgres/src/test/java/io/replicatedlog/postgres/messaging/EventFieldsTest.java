@@ -10,13 +10,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EventFieldsTest {
 
-    record Concert(String eventTime) {}
+    record Concert(String eventId, String eventTime) {}
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {}                      | {"eventId":"new"}
             {"cents":1.50}          | {"cents":1.50,"eventId":"new"}
             {"eventId":7}           | {"eventId":7}
+            {"eventId":null,"n":1}  | {"n":1,"eventId":"new"}
             {"of":{"eventId":"}"}}  | {"of":{"eventId":"}"},"eventId":"new"}
             """)
     void shouldAddOnlyTheFieldsThatAnEventLacks(String message, String expected) {

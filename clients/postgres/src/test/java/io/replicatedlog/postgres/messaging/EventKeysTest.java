@@ -16,22 +16,19 @@ class EventKeysTest {
 
         assertThat(entry).hasToString("01a3185c-5000-8c29-a358-cec03fc291a7");
         assertThat(EventKeys.ofId("order-17", "é1")).hasToString("2854e7a8-e323-890a-813e-c78e06984b23");
-        assertThat(EventKeys.derived("billing", entry, "billed", 1)).hasToString("01a3185c-5000-8647-b2fc-f8cec50059d1");
+        assertThat(EventKeys.derived("billing", entry, "bill-17", "billed", 1)).hasToString("01a3185c-5000-8c49-abcd-dcb2f67d8df1");
+assertThat(EventKeys.ofId("order-17", entry.toString())).hasToString("01a3185c-5000-8714-9aeb-39a1b84629e4");
     }
 
-    @Test
-    void shouldScopeOnlyForeignIdsToTheirStream() {
-        UUID own = EventKeys.fresh(1);
+@Test
+void shouldDeriveTheSameIdsWhateverAHandlerWritesToOtherStreams() {
+UUID cause = EventKeys.fresh(1);
 
-        assertThat(EventKeys.ofId("order-17", own.toString())).isEqualTo(own);
-        assertThat(EventKeys.ofId("order-17", "1")).isNotEqualTo(EventKeys.ofId("order-18", "1"));
-    }
+assertThat(idsFor(cause, "a", "c", "b", "b")).doesNotHaveDuplicates().containsAll(idsFor(cause, "b", "b", "c"));
+}
 
-    @Test
-    void shouldDeriveAnIdForEachEventOfAHandlerAndTheSameOnesAgain() {
-        UUID cause = EventKeys.fresh(1);
-        Supplier<List<UUID>> run = () -> Stream.of("billed", "billed", "mailed").map(new HandlerScope("billing", cause, null)::nextId).toList();
-
-        assertThat(run.get()).doesNotHaveDuplicates().isEqualTo(run.get());
-    }
+private static List<UUID> idsFor(UUID cause, String... streams) {
+HandlerScope scope = new HandlerScope("billing", cause, null);
+return Stream.of(streams).map(stream -> scope.nextId(stream, "billed")).toList();
+}
 }
