@@ -83,8 +83,9 @@ final class CheckpointRules {
     String offer(String position, Bookmark expected, boolean isOwner) {
         long generation = ClientJson.number(position, "generation");
         boolean continues = isOwner && offer != null && offer.term().generation == generation;
-        offer = new Offer(continues ? offer.term() : new Term(expected.logId(), generation), position, expected.offset());
-        return tenureIn(offer).isPresent() ? PositionHistory.marked(position, expected) : position;
+        String marked = continues && tenureIn(offer).isPresent() ? PositionHistory.marked(position, expected) : position;
+        offer = new Offer(continues ? offer.term() : new Term(expected.logId(), generation), marked, expected.offset());
+        return marked;
     }
 
     /** Notes that the log was restored or replaced. */
@@ -152,12 +153,23 @@ final class CheckpointRules {
                         + ", because its database may lack handled entries, as after a restore");
             }
         } else if (isOwn) {
-            requireKnownEntries(history);
-            Checkpoint first = new Checkpoint(newest.message(), newest.offset() + 1, markOf(newest), history.skipped());
-            store.claim(stored, first.toJson()).ifPresent(claim -> tenure = new Tenure(current.term(), claim, first));
+            claim(current.term(), stored, history);
         } else {
             compared = seen;
         }
+    }
+
+    /** Fences the predecessor before it looks for lost entries. The old checkpoint stays until then, because it reveals a restored log. */
+    private void claim(Term term, Optional<String> stored, PositionHistory history) {
+        FeedEvent.Entry newest = history.newest().orElseThrow();
+        Checkpoint first = new Checkpoint(newest.message(), newest.offset() + 1, markOf(newest), history.skipped());
+        store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> {
+            requireKnownEntries(history, claim);
+            claim.store(first.toJson());
+            if (!claim.isLost()) {
+                tenure = new Tenure(term, claim, first);
+            }
+        });
     }
 
     private Optional<StoredPosition> usable(FeedEvent.Entry entry) {
@@ -165,7 +177,10 @@ final class CheckpointRules {
     }
 
     private boolean isOwn(FeedEvent.Entry entry, Offer current) {
+        Offer latest = offer;
         return current != null
+                && latest != null
+                && latest.term() == current.term()
                 && entry.logId().equals(current.term().logId)
                 && usable(entry)
                         .filter(position -> position.owner().equals(self) && position.generation() == current.term().generation)
@@ -173,7 +188,7 @@ final class CheckpointRules {
     }
 
     /** If a restored log lacks a handled entry without an id, any new entry could be its duplicate. */
-    private void requireKnownEntries(PositionHistory history) {
+    private void requireKnownEntries(PositionHistory history, Claim claim) {
         Optional<EntryMark> lost = store.lastWithoutId(Long.MAX_VALUE).filter(history::hasLost);
         if (lost.isEmpty()) {
             return;
@@ -188,8 +203,11 @@ final class CheckpointRules {
                 keptBelow = middle;
             }
         }
-        throw new HandlerUnavailableException("the restored log lacks handled events without an id, so resent ones would be handled twice."
+        claim.verify(); // the entries of a successor are newer than the history, and would look lost
+        if (!claim.isLost()) {
+            throw new HandlerUnavailableException("the restored log lacks handled events without an id, so resent ones would be handled twice."
                 + " Rewind past any resent ones, then run: " + store.statementToForget(firstLost));
+        }
     }
 
     private static EntryMark markOf(FeedEvent.Entry entry) {

@@ -6,10 +6,13 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 
 /**
  * Finds the work that a database lacks, from the positions that the log has received since the database's checkpoint.
@@ -44,8 +47,8 @@ final class PositionHistory {
 
     private long cursor;
 
-    /** Set if positions after {@link #previous} may have been trimmed or erased. */
-    private boolean hasGap;
+    /** Positions from {@link #cursor} to this offset may have been trimmed or erased. */
+    private long gapEnd;
 
     /** Reads the positions up to the newest one. */
     PositionHistory(PositionLog log, Assignment assignment, Optional<Checkpoint> checkpoint) {
@@ -61,7 +64,7 @@ final class PositionHistory {
         }
         String logId = last.next().logId();
         for (long from = cursor; from < end(); ) {
-            hasGap |= from < last.start();
+            gapEnd = from < last.start() ? last.start() : gapEnd;
             log.read(assignment.positionStream(), Math.max(from, last.start()), end()).forEachOrdered(this::add);
             from = end();
             last = log.last();
@@ -77,6 +80,11 @@ final class PositionHistory {
      */
     static String marked(String position, Bookmark expected) {
         return withField(position, MARK, Long.toString(expected.offset()));
+    }
+
+    /** @return -1 for none */
+    private static long markIn(JsonObject position) {
+        return position.get(MARK) instanceof JsonNumber mark ? mark.longValue() : -1;
     }
 
     private static String withField(String object, String name, String json) {
@@ -111,7 +119,7 @@ final class PositionHistory {
     }
 
     private void add(FeedEvent.Entry entry) {
-        hasGap |= entry.message().isEmpty();
+        gapEnd = entry.message().isEmpty() ? entry.offset() + 1 : gapEnd;
         positionIn(entry).ifPresent(position -> {
             JsonObject json = ClientJson.object(entry.message());
             if (position.isDeleted()) {
@@ -121,14 +129,13 @@ final class PositionHistory {
                 missing = OffsetRanges.between(checkpoint.orElseThrow().stored().next(), position.next());
                 missing.removeAll(checkpoint.orElseThrow().skipped());
             } else {
-                addStep(position, entry.offset(), json.get(MARK) instanceof JsonNumber mark ? mark.longValue() : -1);
+                addStep(position, entry.offset(), markIn(json));
             }
             if (!continues(position)) {
                 skipped = skippedIn(json, position.generation());
             }
             previous = position.isDeleted() ? null : position;
             cursor = entry.offset() + 1;
-            hasGap = false;
         });
     }
 
@@ -152,29 +159,62 @@ final class PositionHistory {
     }
 
     private void addStep(StoredPosition position, long offset, long mark) {
-        if (previous == null) {
-            missing.add(0, hasGap && mark >= 0 ? position.next() : 0);
-        } else if (continues(position) && (mark >= cursor || hasGap)) {
+        if (cursor < gapEnd && mayHideWork(position, mark)) {
+            missing.addAll(handledInGap(position, offset, mark));
+        } else if (continues(position) && mark >= cursor) {
             missing.addAll(handledUpTo(position, offset));
         } else if (continues(position)) {
-            missing.remove(previous.next(), position.next()); // no entry there, or one that is reported as failed or lost
-        } else if (hasGap && mark != cursor) {
-            missing.add(previous.next(), position.next());
+            missing.removeAll(passedBy(position)); // no entry there, or one that is reported as failed or lost
         }
     }
 
+    /** Returns whether a position after a gap may follow marked ones that the checkpoint does not cover. */
+    private boolean mayHideWork(StoredPosition position, long mark) {
+        if (mark == cursor) {
+            return !continues(position) && checkpoint.filter(own -> markIn(ClientJson.object(own.position())) == mark).isEmpty();
+        }
+        return mark > cursor || mark < 0 && previous != null;
+    }
+
+    /** The work of the vanished positions lies below the end of the gap, so a rewind across later entries still holds. */
+    private OffsetRanges handledInGap(StoredPosition position, long offset, long mark) {
+        long from = previous == null ? 0 : previous.next();
+        if (mark < 0) {
+            return OffsetRanges.between(from, Math.min(position.next(), gapEnd));
+        }
+        boolean isCopy = position.serial() == 0 && !position.owner().isEmpty();
+        OffsetRanges handled = OffsetRanges.between(Math.min(from, gapEnd - 1), isCopy ? gapEnd : position.next());
+        deadLetters(mark, offset, record -> true).filter(entry -> entry >= gapEnd).forEach(entry -> handled.remove(entry, entry + 1));
+        return handled;
+    }
+
+    /** Returns the offsets since the previous position at which the handler was to receive any entry. */
+    private OffsetRanges passedBy(StoredPosition position) {
+        OffsetRanges passed = OffsetRanges.between(previous.next(), position.next());
+        passed.removeAll(leftOutAfter(previous));
+        return passed;
+    }
+
+    private OffsetRanges leftOutAfter(StoredPosition position) {
+        OffsetRanges leftOut = new OffsetRanges();
+        leftOut.addAll(skipped);
+        position.setbacks().aside().forEach(entry -> leftOut.add(entry, entry + 1));
+        return leftOut;
+    }
+
     private OffsetRanges handledUpTo(StoredPosition position, long offset) {
-        OffsetRanges handled = OffsetRanges.between(previous.next(), position.next());
-        handled.removeAll(skipped);
-        previous.setbacks().aside().forEach(entry -> handled.remove(entry, entry + 1));
+        OffsetRanges handled = passedBy(position);
         RetryPlan before = previous.plan();
         RetryPlan after = position.plan();
         if (before.isAsked()) {
             deadLetters(before.from(), after.isAsked() ? after.from() : before.until(), before::wants)
                     .forEach(entry -> handled.add(entry, entry + 1));
         }
-        if (!hasGap && (before.isAsked() || position.setbacks().failed() != previous.setbacks().failed())) {
+        if (before.isAsked() || position.setbacks().failed() != previous.setbacks().failed()) {
             deadLetters(cursor, offset, record -> true).forEach(entry -> handled.remove(entry, entry + 1));
+        }
+        if (before.isAsked() && !before.equals(after) && before.from() < last.start()) {
+            handled.add(before.from(), before.from() + 1); // a trimmed record stands for its entry, so that the loss is reported
         }
         return handled;
     }
@@ -194,7 +234,7 @@ final class PositionHistory {
 
     /** Returns whether the database lacks entries that a consumer would not receive from this position on. */
     boolean isBehind(StoredPosition position) {
-        return missing.first() < position.next() || missing.intersects(skipped);
+        return missing.first() < position.next() || missing.intersects(leftOutAfter(position));
     }
 
     long catchUpStart(StoredPosition position) {
@@ -208,9 +248,12 @@ final class PositionHistory {
         left.addAll(skipped);
         left.removeAll(missing);
         left.remove(0, catchUpStart(position));
+        Setbacks old = position.setbacks();
+        NavigableSet<Long> aside = new TreeSet<>(old.aside());
+        aside.removeIf(missing::contains); // a retry has handled them
         StoredPosition back = new StoredPosition(
                 position.streams(), catchUpStart(position), generation, position.owner(), position.leaseMs(), 0, 0,
-                position.setbacks(), StoredPosition.Remarks.NONE);
+                new Setbacks(old.failed(), old.plan(), old.lostBelow(), aside), StoredPosition.Remarks.NONE);
         JsonObject plan = ClientJson.newObject()
                 .add("generation", generation)
                 .add("skipped", left.longest(MAX_SKIPPED_RANGES).toJson())
