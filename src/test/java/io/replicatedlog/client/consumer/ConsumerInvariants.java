@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Checks each delivery and each stored position against the log. A failure starts with the name of its invariant. */
-final class ConsumerInvariants {
+final class ConsumerInvariants implements SimulatedInstance.Observer {
 
     static final String NO_GAP = "no gap";
     static final String ORDER = "the order";
@@ -97,7 +97,13 @@ final class ConsumerInvariants {
                 .toList();
     }
 
-    void delivered(SimulatedInstance instance, Attempt attempt) {
+    @Override
+    public void reported(Map<Long, String> errors) {
+        operator.report(errors);
+    }
+
+    @Override
+    public void delivered(SimulatedInstance instance, Attempt attempt) {
         unfailed.put(key(instance, attempt), attempt);
         withOutput.remove(key(instance, attempt));
         Integer before = excused.remove(key(instance, attempt));
@@ -173,7 +179,8 @@ final class ConsumerInvariants {
                 () -> instance.name + " delivers " + attempt + " far ahead of " + unhandled);
     }
 
-    void foundUnavailable(SimulatedInstance instance, Attempt attempt) {
+    @Override
+    public void foundUnavailable(SimulatedInstance instance, Attempt attempt) {
         running.remove(attempt);
         troubled.add(instance.name + " " + attempt.offset());
         unfailed.remove(key(instance, attempt), attempt);
@@ -182,7 +189,8 @@ final class ConsumerInvariants {
         }
     }
 
-    void finished(SimulatedInstance instance, Attempt attempt, boolean isSuccess) {
+    @Override
+    public void finished(SimulatedInstance instance, Attempt attempt, boolean isSuccess) {
         running.remove(attempt);
         Key key = key(instance, attempt);
         if (isSuccess && log.descendsFrom(attempt)) {
@@ -204,7 +212,8 @@ final class ConsumerInvariants {
     }
 
     /** Checks a position whose condition holds, before the log stores it. */
-    void storing(SimulatedInstance writer, List<Output> output, String message) {
+    @Override
+    public void storing(SimulatedInstance writer, List<Output> output, String message) {
         StoredPosition position = SimulatedLog.parse(log.end(), message).orElseThrow();
         Optional<Entry> last = log.lastPosition();
         Optional<StoredPosition> old = last.flatMap(entry -> SimulatedLog.parse(entry.offset(), entry.message()));

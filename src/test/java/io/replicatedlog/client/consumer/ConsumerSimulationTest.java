@@ -12,23 +12,10 @@ import static io.replicatedlog.client.consumer.ConsumerInvariants.OUTPUT_ONCE;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.PROGRESS;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.PROMPT;
 import static io.replicatedlog.client.consumer.ConsumerInvariants.VISIBLE;
-import static java.util.stream.Collectors.joining;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.replicatedlog.consumers.PositionChanges;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.spi.ToolProvider;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -41,16 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ConsumerSimulationTest {
 
     private static final int SEEDS = 2 * Integer.getInteger("seeds.percent", 100);
-    private static final List<String> PACKAGES =
-            List.of(ConsumerRules.class.getPackageName(), PositionChanges.class.getPackageName());
-
-    /** A fault in a copy of a class, and the invariant that must find it. White space in {@code before} does not count. */
-    record Mutant(String title, String invariant, Class<?> type, String before, String after) {
-        @Override
-        public String toString() {
-            return title;
-        }
-    }
 
     static Stream<Mutant> mutants() {
         return Stream.of(
@@ -349,88 +326,6 @@ class ConsumerSimulationTest {
     @Tag("exhaustive")
     @Tag("mutants")
     void shouldCatch(Mutant mutant, @TempDir Path classes) throws Exception {
-        compile(mutant, classes);
-        Method run = new MutantLoader(classes)
-                .loadClass(ConsumerSimulation.class.getName())
-                .getDeclaredMethod("run", long.class);
-        run.setAccessible(true);
-
-        assertThat(LongStream.range(0, SEEDS)
-                        .anyMatch(seed -> failure(run, seed).startsWith(mutant.invariant())))
-                .as("a run breaks \"%s\"", mutant.invariant())
-                .isTrue();
-    }
-
-    private static String failure(Method run, long seed) {
-        try {
-            run.invoke(null, seed);
-            return "";
-        } catch (InvocationTargetException e) {
-            return String.valueOf(e.getCause().getMessage());
-        } catch (IllegalAccessException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private static void compile(Mutant mutant, Path classes) throws IOException {
-        String module = mutant.type().getPackageName().equals(PACKAGES.get(0)) ? "clients/java/" : "";
-        String file = mutant.type().getName().replace('.', '/') + ".java";
-        String source = Files.readString(Path.of(module + "src/main/java", file));
-        Pattern before = Pattern.compile(mutant.before()
-                .replaceAll("\\s", "")
-                .chars()
-                .mapToObj(character -> Pattern.quote(Character.toString(character)))
-                .collect(joining("\\s*")));
-        assertThat(before.matcher(source).results())
-                .as("the places of %s", mutant.before())
-                .hasSize(1);
-        Path changed = Files.writeString(
-                classes.resolve(mutant.type().getSimpleName() + ".java"),
-                before.matcher(source).replaceFirst(Matcher.quoteReplacement(mutant.after())));
-
-        StringWriter messages = new StringWriter();
-        PrintWriter out = new PrintWriter(messages);
-        String[] options = {
-            "-proc:none",
-            "-d",
-            classes.toString(),
-            "-implicit:none",
-            "-cp",
-            System.getProperty("java.class.path"),
-            changed.toString()
-        };
-        assertThat(ToolProvider.findFirst("javac").orElseThrow().run(out, out, options))
-                .as(messages::toString)
-                .isZero();
-    }
-
-    /** Loads both packages of consumers anew, and prefers the classes of the mutant. */
-    private static final class MutantLoader extends ClassLoader {
-        private final Path classes;
-
-        MutantLoader(Path classes) {
-            super(ConsumerSimulationTest.class.getClassLoader());
-            this.classes = classes;
-        }
-
-        @Override
-        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            if (PACKAGES.stream().noneMatch(own -> name.startsWith(own + "."))) {
-                return super.loadClass(name, resolve);
-            }
-            Class<?> loaded = findLoadedClass(name);
-            if (loaded != null) {
-                return loaded;
-            }
-            String file = name.replace('.', '/') + ".class";
-            try (InputStream in = Files.exists(classes.resolve(file))
-                    ? Files.newInputStream(classes.resolve(file))
-                    : getParent().getResourceAsStream(file)) {
-                byte[] bytes = in.readAllBytes();
-                return defineClass(name, bytes, 0, bytes.length);
-            } catch (IOException e) {
-                throw new ClassNotFoundException(name, e);
-            }
-        }
+        mutant.assertCaughtBy(ConsumerSimulation.class, SEEDS, classes);
     }
 }

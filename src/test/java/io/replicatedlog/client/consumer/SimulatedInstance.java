@@ -39,6 +39,25 @@ final class SimulatedInstance implements Surroundings {
         }
     }
 
+    /** Sees what the instance does. */
+    interface Observer {
+
+        default void delivered(SimulatedInstance instance, Attempt attempt) {}
+
+        void finished(SimulatedInstance instance, Attempt attempt, boolean isSuccess);
+
+        default void foundUnavailable(SimulatedInstance instance, Attempt attempt) {}
+
+        default void storing(SimulatedInstance writer, List<Output> output, String message) {}
+
+        default void reported(Map<Long, String> errors) {}
+    }
+
+    /** May delay and change a position before it is sent. */
+    interface BeforeAppend {
+        void offer(String position, Bookmark expected, Consumer<String> send);
+    }
+
     final String name;
     final ConsumerOptions options;
     final ConsumerRules rules;
@@ -55,16 +74,18 @@ final class SimulatedInstance implements Surroundings {
     boolean isKilled;
     boolean isStopping;
     Runnable onInterrupt = () -> {};
+    Runnable onForget = () -> {};
+    BeforeAppend beforeAppend = (position, expected, send) -> send.accept(position);
     final long startMs;
     long pausedUntilMs;
 
     private final Timeline time;
     private final SimulatedLog log;
-    private final ConsumerInvariants invariants;
+    private final Observer invariants;
     private long wakeMs = Alarm.NEVER;
 
     SimulatedInstance(
-            String name, ConsumerOptions options, Timeline time, SimulatedLog log, ConsumerInvariants invariants) {
+            String name, ConsumerOptions options, Timeline time, SimulatedLog log, Observer invariants) {
         this.name = name;
         this.options = options;
         this.time = time;
@@ -226,7 +247,7 @@ final class SimulatedInstance implements Surroundings {
     @Override
     public void reportErrors(Map<Long, String> errors) {
         if (!isOlder && !network.fails()) {
-            atLog(() -> invariants.operator.report(errors));
+            atLog(() -> invariants.reported(errors));
         }
     }
 
@@ -242,9 +263,19 @@ final class SimulatedInstance implements Surroundings {
                 entry.logId(), entry.offset(), 0, entry.timestamp(), entry.stream(), asKnown(entry.message()));
     }
 
-    /** A late answer is also what a repeated key gets: the first outcome, whatever has happened since. */
+    @Override
+    public void forgetEntries() {
+        onForget.run();
+    }
+
     @Override
     public void append(
+            List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure) {
+        beforeAppend.offer(position, expected, text -> send(output, text, expected, answer, failure));
+    }
+
+    /** A late answer is also what a repeated key gets: the first outcome, whatever has happened since. */
+    private void send(
             List<Output> output, String position, Bookmark expected, LongConsumer answer, Consumer<Failure> failure) {
         boolean timesOut = network.fails();
         if (timesOut) { // the log receives the request before that, afterwards or never
