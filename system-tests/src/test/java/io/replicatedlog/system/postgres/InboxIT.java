@@ -1,5 +1,8 @@
 package io.replicatedlog.system.postgres;
 
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.Transactions;
+import javax.sql.DataSource;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.replicatedlog.client.consumer.ConsumerOptions;
@@ -131,7 +134,40 @@ CompletableFuture<Void> paused = new CompletableFuture<>();
     }
 
     @Test
-    void shouldRestoreWhatWasHandledButNotWhatWasSkippedOrDeadLettered() {
+void shouldLetNoEventOvertakeALostCommitWhoseResponseWasLostToo() {
+append("a");
+append("b");
+Transactions faulty = new Transactions() {
+private int begun;
+
+@Override
+public DataSource dataSource() {
+return billing.transactions.dataSource();
+}
+
+@Override
+public void run(Work work) throws Exception {
+billing.transactions.run(work);
+begun++;
+if (begun == 1) {
+throw new SQLException("no response to the commit", "08006");
+} else if (begun == 2) {
+db.sql("DELETE FROM effects; DELETE FROM inbox");
+}
+}
+
+@Override
+public <T> T join(Statements<T> statements) throws SQLException {
+return billing.transactions.join(statements);
+}
+};
+new Inbox(billing.log, faulty).consume("billing", "order-*", new ConsumerOptions(), entry -> billing.save(entry.message()));
+
+awaitEffects("a", "b");
+}
+
+@Test
+void shouldRestoreWhatWasHandledButNotWhatWasSkippedOrDeadLettered() {
         Path backup = db.dump();
         append("a");
         long retried = append("bad, then retried");

@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres.messaging;
 
+import java.util.concurrent.ConcurrentHashMap;
 import io.replicatedlog.client.consumer.CheckpointStore;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
@@ -40,7 +41,10 @@ final class InboxClaim implements CheckpointStore.Claim {
     private final Set<UUID> sinceCheckpoint = new HashSet<>();
     private final Map<String, UUID> lastByStream = new HashMap<>();
 
-    /** The serial number of the last checkpoint that is known to be stored. */
+    /** The keys whose commit was attempted and is not confirmed. A retry may find that it has succeeded. */
+private final Set<UUID> committing = ConcurrentHashMap.newKeySet();
+
+/** The serial number of the last checkpoint that is known to be stored. */
     private long storedSerial;
 
     /** Belongs to the thread that stores checkpoints. */
@@ -69,13 +73,14 @@ final class InboxClaim implements CheckpointStore.Claim {
                     handler.run();
                     if (table.hasLostWork()) {
                         requireOpen(transactions, row);
-                    }
+}
+committing.add(row.key());
                 }
             });
         } catch (Exception e) {
             throw duplicate.get() == null ? beforeHandler(e) : e;
         }
-        committed(entry, duplicate.get().orElse(row.key()), duplicate.get().isEmpty());
+        committed(entry, duplicate.get().orElse(row.key()), committing.remove(row.key()));
     }
 
     /** The event cannot be the cause, so it must not become a dead letter. */
