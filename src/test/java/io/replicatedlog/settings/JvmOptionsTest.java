@@ -66,16 +66,20 @@ class JvmOptionsTest {
     }
 
     /** The application rejects a value that reaches it unchanged. */
-@ParameterizedTest
-@CsvSource({"50, 50", "1280000, 64", "1280001, 1280001", "many, many"})
-void shouldCapOnlyAValidConnectionLimit(String configured, String effective) throws IOException {
-ProcessBuilder start = new ProcessBuilder("sh", "-c", "ulimit -n 256; . \"$0\"; printf %s \"$HTTP_MAX_CONNECTIONS\"", OPTIONS.resolveSibling("launch.sh").toString());
-start.environment().put("HTTP_MAX_CONNECTIONS", configured);
+    @ParameterizedTest
+    @CsvSource({"50, 50", "1280000, 64", "1280001, 1280001", "many, many"})
+    void shouldCapOnlyAValidConnectionLimit(String configured, String effective) throws IOException {
+        ProcessBuilder start = new ProcessBuilder(
+                "sh",
+                "-c",
+                "ulimit -n 256; . \"$0\"; printf %s \"$HTTP_MAX_CONNECTIONS\"",
+                OPTIONS.resolveSibling("launch.sh").toString());
+        start.environment().put("HTTP_MAX_CONNECTIONS", configured);
 
-assertThat(start.start().getInputStream()).asString(UTF_8).isEqualTo(effective);
-}
+        assertThat(start.start().getInputStream()).asString(UTF_8).isEqualTo(effective);
+    }
 
-/** Prints how long the JVM remembers them. */
+    /** Prints how long the JVM remembers them. */
     static final class FailedLookUps {
         private FailedLookUps() {}
 

@@ -73,7 +73,8 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
 
     /** Retries the entry at offset 5. The last commit is the checkpoint after that. */
     private long retry(long next, String fields) {
-        long record = log.append(BILLING.failedStream(), "{\"stream\":\"order-1\",\"offset\":5,\"attempts\":1,\"error\":\"bad\"}");
+        long record = log.append(
+                BILLING.failedStream(), "{\"stream\":\"order-1\",\"offset\":5,\"attempts\":1,\"error\":\"bad\"}");
         owner.store(0, fields);
         owner.store(0, fields);
         owner.store(next, fields + ",\"retryOnly\":[" + record + "]");
@@ -141,7 +142,10 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
         pause(() -> owner.handle(lost));
         other.takeOver(0);
         other.reconcile();
-        check(STOPS, database.rows().isEmpty() == other.rules.tenureOf(entry(0)).isPresent(), database.rows()::toString);
+        check(
+                STOPS,
+                database.rows().isEmpty() == other.rules.tenureOf(entry(0)).isPresent(),
+                database.rows()::toString);
     }
 
     private void takeOverDuringClaim() {
@@ -204,7 +208,8 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
         Instance(String name) {
             this.name = name;
             PositionLog positions = new SimulatedPositionLog(log, CheckpointScenarios.this, () -> catchUps++);
-            this.rules = new CheckpointRules(BILLING, false, name, positions, database.connect(CheckpointScenarios.this), text -> {});
+            this.rules = new CheckpointRules(
+                    BILLING, false, name, positions, database.connect(CheckpointScenarios.this), text -> {});
         }
 
         void takeOver(long next, String... fields) {
@@ -219,7 +224,8 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
         void append(long next, String fields, boolean isOwner) {
             time.pass(1);
             String position = "{\"streams\":\"order-*\",\"next\":%s,\"generation\":%s,\"owner\":\"%s\",\"serial\":1%s}"
-                    .formatted(next, log.position().map(StoredPosition::generation).orElse(0L), name, fields);
+                    .formatted(
+                            next, log.position().map(StoredPosition::generation).orElse(0L), name, fields);
             long expected = log.lastPosition().map(last -> last.offset() + 1).orElse(0L);
             String marked = rules.offer(position, new Bookmark(log.id, expected), isOwner);
             if (isOwner) {

@@ -80,7 +80,8 @@ final class InboxInvariants implements SimulatedInstance.Observer {
             skipped(0, position.next());
         }
         excuse(0, position.setbacks().lostBelow());
-        output.forEach(record -> deadLettered(entryOf(new Entry(log.id, log.end(), 0, 0, record.stream(), record.message()))));
+        output.forEach(
+                record -> deadLettered(entryOf(new Entry(log.id, log.end(), 0, 0, record.stream(), record.message()))));
     }
 
     private static long entryOf(Entry record) {
@@ -140,14 +141,20 @@ final class InboxInvariants implements SimulatedInstance.Observer {
         if (entry.logId().equals(log.id)) {
             // A trim can remove the positions that skip an entry, while an instance still has that entry in memory.
             Skip skip = entry.offset() < log.start ? null : skips.get(entry.offset());
-            check(SKIPPED, !isFirst || skip == null || entry.generation() < skip.fromGeneration(), () -> entry + " after " + skip);
+            check(
+                    SKIPPED,
+                    !isFirst || skip == null || entry.generation() < skip.fromGeneration(),
+                    () -> entry + " after " + skip);
             check(STOPS, firstLost().isEmpty(), () -> entry + " is handled after the loss of " + firstLost());
         }
         if (!passed.contains(event) && !excused.contains(event) && entry.offset() >= log.start) {
-            database.rows().forEach((other, row) -> check(
-                    ORDER,
-                    row.isRetry() || !row.stream().equals(entry.stream()) || Integer.parseInt(other) < Integer.parseInt(event),
-                    () -> entry + " follows " + row));
+            database.rows()
+                    .forEach((other, row) -> check(
+                            ORDER,
+                            row.isRetry()
+                                    || !row.stream().equals(entry.stream())
+                                    || Integer.parseInt(other) < Integer.parseInt(event),
+                            () -> entry + " follows " + row));
         }
     }
 
@@ -155,13 +162,17 @@ final class InboxInvariants implements SimulatedInstance.Observer {
         return database.rows().values().stream()
                 .filter(row -> !database.hasIds)
                 .map(Row::mark)
-                .filter(mark -> mark.offset() >= log.end() || log.entries.get((int) mark.offset()).timestamp() != mark.timestamp())
+                .filter(mark -> mark.offset() >= log.end()
+                        || log.entries.get((int) mark.offset()).timestamp() != mark.timestamp())
                 .mapToLong(EntryMark::offset)
                 .min();
     }
 
     void followRemedy(long from) {
-        check(STOPS, firstLost().equals(OptionalLong.of(from)), () -> "the remedy names " + from + ", not " + firstLost());
+        check(
+                STOPS,
+                firstLost().equals(OptionalLong.of(from)),
+                () -> "the remedy names " + from + ", not " + firstLost());
         losses++;
         database.forgetFrom(from);
     }
@@ -174,7 +185,10 @@ final class InboxInvariants implements SimulatedInstance.Observer {
                 .filter(offset -> !deadLetters.contains(offset) && !accounts.skipped.contains(offset))
                 .boxed()
                 .toList();
-        check(EFFECT, missing.isEmpty(), () -> "the database lacks " + missing + ", and the log starts at " + log.start);
+        check(
+                EFFECT,
+                missing.isEmpty(),
+                () -> "the database lacks " + missing + ", and the log starts at " + log.start);
     }
 
     /** Returns the entries with a record that no retry has asked for, also if it is trimmed. */

@@ -111,8 +111,13 @@ final class InboxSimulation implements SimulatedInstance.Network {
         int end = log.end();
         time.pass(4 * LEASE_MS);
         StoredPosition position = log.position().orElseThrow();
-        check(SETTLES, log.end() == end && LongStream.range(Math.max(log.start, position.next()), end)
-                .noneMatch(offset -> log.isOrder(offset) && !position.setbacks().aside().contains(offset)), position::toString);
+        check(
+                SETTLES,
+                log.end() == end
+                        && LongStream.range(Math.max(log.start, position.next()), end)
+                                .noneMatch(offset -> log.isOrder(offset)
+                                        && !position.setbacks().aside().contains(offset)),
+                position::toString);
         invariants.excuse(position.next(), log.start); // the server shows a position below the log's start as a loss
         invariants.checkEffects();
     }
@@ -143,8 +148,11 @@ final class InboxSimulation implements SimulatedInstance.Network {
                 invariants);
         checkpoints.start();
         instance.network = this;
-        instance.handler = (self, attempt) -> checkpoints.awaitTenure(attempt, tenure -> tenure.ifPresentOrElse(
-                held -> self.after(delayMs(), () -> handle(self, attempt, held)), () -> self.findUnavailable(attempt, 1, 0)));
+        instance.handler = (self, attempt) -> checkpoints.awaitTenure(
+                attempt,
+                tenure -> tenure.ifPresentOrElse(
+                        held -> self.after(delayMs(), () -> handle(self, attempt, held)),
+                        () -> self.findUnavailable(attempt, 1, 0)));
         instances[slot] = instance;
     }
 
@@ -203,7 +211,8 @@ final class InboxSimulation implements SimulatedInstance.Network {
 
     private void causeFault() {
         faults.get(random.nextInt(faults.size())).run();
-        log.position().ifPresent(position -> invariants.excuse(0, position.setbacks().lostBelow()));
+        log.position()
+                .ifPresent(position -> invariants.excuse(0, position.setbacks().lostBelow()));
     }
 
     private void replaceInstance() {
@@ -222,7 +231,9 @@ final class InboxSimulation implements SimulatedInstance.Network {
     /** Without a checkpoint or a mark on the oldest position, the inbox seems to have been enabled only there. */
     private void excuseTrimmedWithoutCheckpoint() {
         if (database.checkpoint().isEmpty()) {
-            log.of(BILLING.positionStream()).filter(entry -> entry.offset() >= log.start).findFirst()
+            log.of(BILLING.positionStream())
+                    .filter(entry -> entry.offset() >= log.start)
+                    .findFirst()
                     .filter(oldest -> !oldest.message().contains("\"inbox\""))
                     .ifPresent(oldest -> invariants.excuse(0, log.start));
         }
@@ -240,7 +251,9 @@ final class InboxSimulation implements SimulatedInstance.Network {
     private void restoreLog() {
         int end = recentOffset();
         boolean isBackup = (end == 0 || !log.entries.get(end - 1).stream().equals(BILLING.failedStream()))
-                && (log.start == 0 || log.of(BILLING.positionStream()).anyMatch(entry -> entry.offset() >= log.start && entry.offset() < end));
+                && (log.start == 0
+                        || log.of(BILLING.positionStream())
+                                .anyMatch(entry -> entry.offset() >= log.start && entry.offset() < end));
         List<Entry> lost = List.copyOf(log.entries.subList(end, log.end()));
         if (isBackup && lost.stream().allMatch(entry -> entry.timestamp() < time.nowMs())) {
             invariants.losingFrom(end);

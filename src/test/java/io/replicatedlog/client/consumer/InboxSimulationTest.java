@@ -25,42 +25,188 @@ class InboxSimulationTest {
 
     static Stream<Mutant> mutants() {
         return Stream.of(
-                new Mutant("claim a database that is behind", EFFECT, CheckpointRules.class, "history.isBehind(position.get()) || isOwn", "isOwn"),
-                new Mutant("continue in place after a lost claim", ORDER, CheckpointRules.class, "|| isOwn && hasLostClaim", ""),
-                new Mutant("trust the database while idle", EFFECT, CheckpointRules.class, "held.claim().verify();", ""),
-                new Mutant("leave every comparison to the owner", EFFECT, CheckpointRules.class, "(!seen.equals(before) || seen.equals(compared))", "before != null"),
-                new Mutant("store only the first checkpoint", NEEDED, CheckpointRules.class, "current == settled ||", "current != null ||"),
-                new Mutant("keep a claim through a rewind", SETTLES, CheckpointRules.class, "&& offer.term().generation == generation", ""),
-                new Mutant("mark no position", EFFECT, CheckpointRules.class, "PositionHistory.marked(position, expected)", "position"),
-                new Mutant("deliver the skipped ranges", SKIPPED, CheckpointRules.class, "first.skipped().contains(entry.offset())", "false"),
-                new Mutant("ignore lost events without an id", STOPS, CheckpointRules.class, "requireKnownEntries(history, claim);", ""),
-                new Mutant("name the last lost event", STOPS, CheckpointRules.class, "long keptBelow = 0;", "long keptBelow = firstLost;"),
-                new Mutant("trust the offsets of another history", STOPS, PositionHistory.class, "&& lacks(assignment.positionStream(), checkpoint.get().anchor())", "&& false"),
-                new Mutant("count the work from before the inbox", NEEDED, PositionHistory.class, "continues(position) && mark >= cursor", "continues(position)"),
-                new Mutant("count skipped ranges as handled", SKIPPED, PositionHistory.class, "leftOut.addAll(skipped);", ""),
-                new Mutant("count dead letters as handled", SKIPPED, PositionHistory.class, "deadLetters(cursor, offset, record -> true)", "LongStream.empty()"),
-                new Mutant("forget the work of a retry", EFFECT, PositionHistory.class, "before::wants", "record -> false"));
+                new Mutant(
+                        "claim a database that is behind",
+                        EFFECT,
+                        CheckpointRules.class,
+                        "history.isBehind(position.get()) || isOwn",
+                        "isOwn"),
+                new Mutant(
+                        "continue in place after a lost claim",
+                        ORDER,
+                        CheckpointRules.class,
+                        "|| isOwn && hasLostClaim",
+                        ""),
+                new Mutant(
+                        "trust the database while idle", EFFECT, CheckpointRules.class, "held.claim().verify();", ""),
+                new Mutant(
+                        "leave every comparison to the owner",
+                        EFFECT,
+                        CheckpointRules.class,
+                        "(!seen.equals(before) || seen.equals(compared))",
+                        "before != null"),
+                new Mutant(
+                        "store only the first checkpoint",
+                        NEEDED,
+                        CheckpointRules.class,
+                        "current == settled ||",
+                        "current != null ||"),
+                new Mutant(
+                        "keep a claim through a rewind",
+                        SETTLES,
+                        CheckpointRules.class,
+                        "&& offer.term().generation == generation",
+                        ""),
+                new Mutant(
+                        "mark no position",
+                        EFFECT,
+                        CheckpointRules.class,
+                        "PositionHistory.marked(position, expected)",
+                        "position"),
+                new Mutant(
+                        "deliver the skipped ranges",
+                        SKIPPED,
+                        CheckpointRules.class,
+                        "first.skipped().contains(entry.offset())",
+                        "false"),
+                new Mutant(
+                        "ignore lost events without an id",
+                        STOPS,
+                        CheckpointRules.class,
+                        "requireKnownEntries(history, claim);",
+                        ""),
+                new Mutant(
+                        "name the last lost event",
+                        STOPS,
+                        CheckpointRules.class,
+                        "long keptBelow = 0;",
+                        "long keptBelow = firstLost;"),
+                new Mutant(
+                        "trust the offsets of another history",
+                        STOPS,
+                        PositionHistory.class,
+                        "&& lacks(assignment.positionStream(), checkpoint.get().anchor())",
+                        "&& false"),
+                new Mutant(
+                        "count the work from before the inbox",
+                        NEEDED,
+                        PositionHistory.class,
+                        "continues(position) && mark >= cursor",
+                        "continues(position)"),
+                new Mutant(
+                        "count skipped ranges as handled",
+                        SKIPPED,
+                        PositionHistory.class,
+                        "leftOut.addAll(skipped);",
+                        ""),
+                new Mutant(
+                        "count dead letters as handled",
+                        SKIPPED,
+                        PositionHistory.class,
+                        "deadLetters(cursor, offset, record -> true)",
+                        "LongStream.empty()"),
+                new Mutant(
+                        "forget the work of a retry",
+                        EFFECT,
+                        PositionHistory.class,
+                        "before::wants",
+                        "record -> false"));
     }
 
     static Stream<Mutant> rareMutants() {
         return Stream.of(
-                new Mutant("keep a claim through a takeover", NEEDED, CheckpointRules.class, "isOwner && offer != null", "offer != null"),
-                new Mutant("compare an old checkpoint with newer positions", NEEDED, CheckpointRules.class, "!isOwn && !last.contains(newest)", "false"),
+                new Mutant(
+                        "keep a claim through a takeover",
+                        NEEDED,
+                        CheckpointRules.class,
+                        "isOwner && offer != null",
+                        "offer != null"),
+                new Mutant(
+                        "compare an old checkpoint with newer positions",
+                        NEEDED,
+                        CheckpointRules.class,
+                        "!isOwn && !last.contains(newest)",
+                        "false"),
                 new Mutant("skip a retried entry", EFFECT, CheckpointRules.class, "entry.generation() >= 0 &&", ""),
-                new Mutant("replace the checkpoint before the search for lost events", STOPS, CheckpointRules.class, "stored.orElseGet(first::toJson)", "first.toJson()"),
-                new Mutant("take the events of a successor for lost ones", STOPS, CheckpointRules.class, "claim.verify();", ""),
-                new Mutant("forget a catch-up when the log is restored", EFFECT, PositionHistory.class, "OffsetRanges.between(checkpoint.orElseThrow().stored().next(), position.next())", "new OffsetRanges()"),
-                new Mutant("keep the skipped ranges after a rewind", EFFECT, PositionHistory.class, "&& own.longValue() == generation", ""),
-                new Mutant("overlook a retried entry ahead of the position", EFFECT, PositionHistory.class, "|| missing.intersects(leftOutAfter(position))", ""),
-                new Mutant("leave a retried entry set aside", EFFECT, PositionHistory.class, "aside.removeIf(missing::contains);", ""),
+                new Mutant(
+                        "replace the checkpoint before the search for lost events",
+                        STOPS,
+                        CheckpointRules.class,
+                        "stored.orElseGet(first::toJson)",
+                        "first.toJson()"),
+                new Mutant(
+                        "take the events of a successor for lost ones",
+                        STOPS,
+                        CheckpointRules.class,
+                        "claim.verify();",
+                        ""),
+                new Mutant(
+                        "forget a catch-up when the log is restored",
+                        EFFECT,
+                        PositionHistory.class,
+                        "OffsetRanges.between(checkpoint.orElseThrow().stored().next(), position.next())",
+                        "new OffsetRanges()"),
+                new Mutant(
+                        "keep the skipped ranges after a rewind",
+                        EFFECT,
+                        PositionHistory.class,
+                        "&& own.longValue() == generation",
+                        ""),
+                new Mutant(
+                        "overlook a retried entry ahead of the position",
+                        EFFECT,
+                        PositionHistory.class,
+                        "|| missing.intersects(leftOutAfter(position))",
+                        ""),
+                new Mutant(
+                        "leave a retried entry set aside",
+                        EFFECT,
+                        PositionHistory.class,
+                        "aside.removeIf(missing::contains);",
+                        ""),
                 new Mutant("ignore trimmed positions", EFFECT, PositionHistory.class, "cursor < gapEnd &&", "false &&"),
-                new Mutant("undo a rewind that follows trimmed positions", SKIPPED, PositionHistory.class, "isCopy ? gapEnd : position.next()", "position.next()"),
-                new Mutant("go back again for a reported loss", SETTLES, PositionHistory.class, "missing.removeAll(passedBy(position));", ""),
-                new Mutant("search for lost events before the predecessor is fenced", STOPS, CheckpointRules.class, "store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> { requireKnownEntries(history, claim);", "Optional.of(store).filter(any -> store.lastWithoutId(Long.MAX_VALUE).filter(history::hasLost).isEmpty()).flatMap(any -> store.claim(stored, first.toJson())).ifPresent(claim -> {"),
-                new Mutant("act for a term that has ended", NEEDED, CheckpointRules.class, "&& latest.term() == current.term()", ""),
-                new Mutant("lose the retry of a trimmed record in silence", EFFECT, PositionHistory.class, "handled.add(before.from(), before.from() + 1);", ""),
-                new Mutant("take a claim for the checkpoint of a trimmed position", EFFECT, PositionHistory.class, "markIn(ClientJson.object(own.position())) == mark", "true"),
-                new Mutant("report a loss for a trimmed position with a checkpoint", NEEDED, PositionHistory.class, "markIn(ClientJson.object(own.position())) == mark", "false"));
+                new Mutant(
+                        "undo a rewind that follows trimmed positions",
+                        SKIPPED,
+                        PositionHistory.class,
+                        "isCopy ? gapEnd : position.next()",
+                        "position.next()"),
+                new Mutant(
+                        "go back again for a reported loss",
+                        SETTLES,
+                        PositionHistory.class,
+                        "missing.removeAll(passedBy(position));",
+                        ""),
+                new Mutant(
+                        "search for lost events before the predecessor is fenced",
+                        STOPS,
+                        CheckpointRules.class,
+                        "store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> { requireKnownEntries(history, claim);",
+                        "Optional.of(store).filter(any -> store.lastWithoutId(Long.MAX_VALUE).filter(history::hasLost).isEmpty()).flatMap(any -> store.claim(stored, first.toJson())).ifPresent(claim -> {"),
+                new Mutant(
+                        "act for a term that has ended",
+                        NEEDED,
+                        CheckpointRules.class,
+                        "&& latest.term() == current.term()",
+                        ""),
+                new Mutant(
+                        "lose the retry of a trimmed record in silence",
+                        EFFECT,
+                        PositionHistory.class,
+                        "handled.add(before.from(), before.from() + 1);",
+                        ""),
+                new Mutant(
+                        "take a claim for the checkpoint of a trimmed position",
+                        EFFECT,
+                        PositionHistory.class,
+                        "markIn(ClientJson.object(own.position())) == mark",
+                        "true"),
+                new Mutant(
+                        "report a loss for a trimmed position with a checkpoint",
+                        NEEDED,
+                        PositionHistory.class,
+                        "markIn(ClientJson.object(own.position())) == mark",
+                        "false"));
     }
 
     @Test

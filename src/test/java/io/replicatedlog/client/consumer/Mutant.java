@@ -32,9 +32,7 @@ record Mutant(String title, String invariant, Class<?> type, String before, Stri
     /** @param simulation has a static method {@code run(long seed)} */
     void assertCaughtBy(Class<?> simulation, int seeds, Path classes) throws IOException, ReflectiveOperationException {
         compile(classes);
-        Method run = new MutantLoader(classes)
-                .loadClass(simulation.getName())
-                .getDeclaredMethod("run", long.class);
+        Method run = new MutantLoader(classes).loadClass(simulation.getName()).getDeclaredMethod("run", long.class);
         run.setAccessible(true);
 
         assertThat(LongStream.range(0, seeds)
@@ -58,8 +56,7 @@ record Mutant(String title, String invariant, Class<?> type, String before, Stri
         String module = type.getPackageName().equals(PACKAGES.get(0)) ? "clients/java/" : "";
         String file = type.getName().replace('.', '/') + ".java";
         String source = Files.readString(Path.of(module + "src/main/java", file));
-        Pattern place = Pattern.compile(before
-                .replaceAll("\\s", "")
+        Pattern place = Pattern.compile(before.replaceAll("\\s", "")
                 .chars()
                 .mapToObj(character -> Pattern.quote(Character.toString(character)))
                 .collect(joining("\\s*")));

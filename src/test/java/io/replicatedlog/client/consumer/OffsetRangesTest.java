@@ -42,12 +42,14 @@ class OffsetRangesTest {
     }
 
     private static void assertSame(OffsetRanges ranges, BitSet model) {
-        assertThat(IntStream.rangeClosed(-1, END).filter(ranges::contains).toArray()).isEqualTo(model.stream().toArray());
+        assertThat(IntStream.rangeClosed(-1, END).filter(ranges::contains).toArray())
+                .isEqualTo(model.stream().toArray());
         assertThat(ranges.first()).isEqualTo(model.isEmpty() ? Long.MAX_VALUE : model.nextSetBit(0));
-        assertThat(json(ranges)).isEqualTo(IntStream.rangeClosed(0, END)
-                .filter(bound -> model.get(bound) != (bound > 0 && model.get(bound - 1)))
-                .mapToObj(Integer::toString)
-                .collect(Collectors.joining(",", "[", "]")));
+        assertThat(json(ranges))
+                .isEqualTo(IntStream.rangeClosed(0, END)
+                        .filter(bound -> model.get(bound) != (bound > 0 && model.get(bound - 1)))
+                        .mapToObj(Integer::toString)
+                        .collect(Collectors.joining(",", "[", "]")));
     }
 
     @Test

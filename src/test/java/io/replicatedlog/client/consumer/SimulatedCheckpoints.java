@@ -21,7 +21,8 @@ final class SimulatedCheckpoints {
 
     private boolean isRunning;
 
-    SimulatedCheckpoints(SimulatedInstance instance, PositionLog log, CheckpointStore store, InboxInvariants invariants) {
+    SimulatedCheckpoints(
+            SimulatedInstance instance, PositionLog log, CheckpointStore store, InboxInvariants invariants) {
         this.instance = instance;
         this.invariants = invariants;
         this.rules = new CheckpointRules(SimulatedLog.BILLING, false, instance.name, log, store, instance.reports::add);

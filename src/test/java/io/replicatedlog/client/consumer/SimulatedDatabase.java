@@ -53,7 +53,8 @@ final class SimulatedDatabase {
     }
 
     void restore(int lostCommits) {
-        commits.subList(Math.max(1, commits.size() - lostCommits), commits.size()).clear();
+        commits.subList(Math.max(1, commits.size() - lostCommits), commits.size())
+                .clear();
     }
 
     void forgetFrom(long offset) {
@@ -115,19 +116,29 @@ final class SimulatedDatabase {
         }
 
         private boolean proves(Collection<String> keys) {
-            return now().claim() == number && now().serial() >= storedSerial && rows().keySet().containsAll(keys);
+            return now().claim() == number
+                    && now().serial() >= storedSerial
+                    && rows().keySet().containsAll(keys);
         }
 
         /** Runs the handler unless the event is a duplicate. An exception rolls the transaction back. */
         void handleOnce(Delivery entry, Runnable handler) {
             if (!rows().containsKey(entry.message())) {
-                isLost |= !proves(Stream.of(entry.stream(), ANY_STREAM).map(lastByStream::get).filter(Objects::nonNull).toList());
+                isLost |= !proves(Stream.of(entry.stream(), ANY_STREAM)
+                        .map(lastByStream::get)
+                        .filter(Objects::nonNull)
+                        .toList());
                 if (isLost) {
                     throw new HandlerUnavailableException("the claim is lost");
                 }
                 handler.run();
                 Map<String, Row> rows = new HashMap<>(rows());
-                rows.put(entry.message(), new Row(entry.stream(), new EntryMark(entry.offset(), entry.timestamp()), entry.generation() < 0));
+                rows.put(
+                        entry.message(),
+                        new Row(
+                                entry.stream(),
+                                new EntryMark(entry.offset(), entry.timestamp()),
+                                entry.generation() < 0));
                 commit(rows);
                 lastByStream.put(entry.stream(), entry.message());
                 lastByStream.put(ANY_STREAM, entry.message());
@@ -144,7 +155,8 @@ final class SimulatedDatabase {
         public void store(String checkpoint) {
             Set<String> keys = Set.copyOf(sinceCheckpoint);
             sentSerial++;
-            if (calls.run(() -> proves(keys) && commits.add(new Commit(number, sentSerial, Optional.of(checkpoint), rows())))) {
+            if (calls.run(() ->
+                    proves(keys) && commits.add(new Commit(number, sentSerial, Optional.of(checkpoint), rows())))) {
                 storedSerial = sentSerial;
                 sinceCheckpoint.removeAll(keys);
                 lastByStream.values().removeIf(keys::contains);

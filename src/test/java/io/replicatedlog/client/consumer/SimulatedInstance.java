@@ -84,8 +84,7 @@ final class SimulatedInstance implements Surroundings {
     private final Observer invariants;
     private long wakeMs = Alarm.NEVER;
 
-    SimulatedInstance(
-            String name, ConsumerOptions options, Timeline time, SimulatedLog log, Observer invariants) {
+    SimulatedInstance(String name, ConsumerOptions options, Timeline time, SimulatedLog log, Observer invariants) {
         this.name = name;
         this.options = options;
         this.time = time;

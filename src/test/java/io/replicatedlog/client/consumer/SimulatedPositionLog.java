@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The blocking requests of {@link CheckpointRules} on a simulated log. */
-record SimulatedPositionLog(SimulatedLog log, SimulatedDatabase.Calls calls, Runnable onCatchUp) implements PositionLog {
+record SimulatedPositionLog(SimulatedLog log, SimulatedDatabase.Calls calls, Runnable onCatchUp)
+        implements PositionLog {
 
     @Override
     public FeedPage last() {
@@ -18,17 +19,21 @@ record SimulatedPositionLog(SimulatedLog log, SimulatedDatabase.Calls calls, Run
     @Override
     public Stream<Entry> read(String stream, long from, long end) {
         String prefix = stream.replace("*", "");
-        return from >= end ? Stream.empty() : calls.run(() -> {
-            if (from < log.start || end > log.end()) {
-                throw new HandlerUnavailableException("the log lacks these offsets");
-            }
-            return List.copyOf(log.entries.subList((int) from, (int) end)).stream().filter(entry -> entry.stream().startsWith(prefix));
-        });
+        return from >= end
+                ? Stream.empty()
+                : calls.run(() -> {
+                    if (from < log.start || end > log.end()) {
+                        throw new HandlerUnavailableException("the log lacks these offsets");
+                    }
+                    return List.copyOf(log.entries.subList((int) from, (int) end)).stream()
+                            .filter(entry -> entry.stream().startsWith(prefix));
+                });
     }
 
     @Override
     public boolean contains(String streams, EntryMark entry) {
-        return read(streams, entry.offset(), entry.offset() + 1).anyMatch(found -> found.timestamp() == entry.timestamp());
+        return read(streams, entry.offset(), entry.offset() + 1)
+                .anyMatch(found -> found.timestamp() == entry.timestamp());
     }
 
     @Override

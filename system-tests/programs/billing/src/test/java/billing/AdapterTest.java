@@ -49,19 +49,25 @@ class AdapterTest {
             outbox.append("asked", new Tried(0));
         });
 
-        var consumer = inbox.table("adapter_inbox").creatingTables().consume("adapter", "asked", Tried.class, this::failTwice).orElseThrow();
+        var consumer = inbox.table("adapter_inbox")
+                .creatingTables()
+                .consume("adapter", "asked", Tried.class, this::failTwice)
+                .orElseThrow();
         try (consumer) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> !events.history("tried").isEmpty());
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> !events.history("tried").isEmpty());
         }
 
         assertEquals(List.of(new Tried(3)), events.history("tried"));
-        assertEquals(List.of(3), database.createNativeQuery("SELECT n FROM attempts").getResultList());
+        assertEquals(
+                List.of(3), database.createNativeQuery("SELECT n FROM attempts").getResultList());
     }
 
     private void failTwice(DeliveredEvent<Tried> event) throws IOException {
         assertTrue(Arc.container().requestContext().isActive());
         int attempt = event.delivery().attempt();
-        database.createNativeQuery("INSERT INTO attempts VALUES (" + attempt + ")").executeUpdate();
+        database.createNativeQuery("INSERT INTO attempts VALUES (" + attempt + ")")
+                .executeUpdate();
         outbox.append("tried", new Tried(attempt));
         if (attempt == 1) {
             throw new IOException("once");

@@ -32,7 +32,8 @@ class AdapterIT {
     private static final String FEATURES = "cdi concurrent jsonb mpConfig mpHealth";
 
     /** Without XA, a transaction fails as soon as it takes a second connection. */
-    private static final String POOLS = """
+    private static final String POOLS =
+            """
             <library id="driver"><file name="%s"/></library>
             <dataSource id="DefaultDataSource" type="javax.sql.ConnectionPoolDataSource">
               <jdbcDriver libraryRef="driver"/>
@@ -45,8 +46,11 @@ class AdapterIT {
             """.formatted(Path.of("target/usr/servers/orders/postgresql.jar").toAbsolutePath());
 
     private static Map<String, String> files(String settings) throws IOException {
-        return Map.of("persistence.xml", Files.readString(Path.of("src/main/resources/META-INF/persistence.xml")),
-                "microprofile-config.properties", """
+        return Map.of(
+                "persistence.xml",
+                Files.readString(Path.of("src/main/resources/META-INF/persistence.xml")),
+                "microprofile-config.properties",
+                """
                 replicatedlog.client.nodes=${LOG_URL}
                 replicatedlog.outbox.name=ledger
                 replicatedlog.outbox.table=ledger_outbox
@@ -59,7 +63,8 @@ class AdapterIT {
 
     @Test
     void shouldCommitEachEventOnceTogetherWithJpa(TestLog node, LogClient log) throws Exception {
-        try (Connection database = DriverManager.getConnection(System.getenv("DATABASE_URL"), System.getenv("PGUSER"), System.getenv("PGPASSWORD"));
+        try (Connection database = DriverManager.getConnection(
+                        System.getenv("DATABASE_URL"), System.getenv("PGUSER"), System.getenv("PGPASSWORD"));
                 Statement sql = database.createStatement();
                 LibertyServer server = new LibertyServer(FEATURES + " restfulWS persistence mpTelemetry", POOLS)) {
             sql.execute("CREATE TABLE bookings (id text)");
@@ -87,11 +92,18 @@ class AdapterIT {
             Events<Ledger.Booked> booked = log.events(Ledger.Booked.class);
             await().atMost(LIMIT).until(() -> booked.history("booked").size() >= 3);
             assertEquals(Collections.nCopies(3, new Ledger.Booked(2, 1)), booked.history("booked"));
-            assertEquals("checked marked replaced", one(sql,
-                    "SELECT string_agg(b.id, ' ' ORDER BY b.id) FROM bookings b JOIN ledger_inbox i ON i.xmin = b.xmin"));
+            assertEquals(
+                    "checked marked replaced",
+                    one(
+                            sql,
+                            "SELECT string_agg(b.id, ' ' ORDER BY b.id) FROM bookings b JOIN ledger_inbox i ON i.xmin = b.xmin"));
             assertEquals("3", one(sql, "SELECT count(*) FROM bookings"));
-            assertEquals("6", one(sql,
-                    "SELECT count(DISTINCT substring(message FROM '" + LibertyServer.TRACE + "-.{16}')) FROM ledger_outbox"),
+            assertEquals(
+                    "6",
+                    one(
+                            sql,
+                            "SELECT count(DISTINCT substring(message FROM '" + LibertyServer.TRACE
+                                    + "-.{16}')) FROM ledger_outbox"),
                     "spans in the caller's trace");
             assertContains(server.output(), "replicatedlog.consumer.ledger.atempts has no effect");
             assertContains(server.output(), "replicatedlog.outbox.keep has no effect");
@@ -105,9 +117,13 @@ class AdapterIT {
             server.deploy("bare", "adapter/bare", Map.of());
             server.start(node.url());
 
-            await().atMost(LIMIT).untilAsserted(() -> assertContains(server.call("GET", "/health"), "the printer is off"));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertContains(server.call("GET", "/health"), "the printer is off"));
         }
-        assertTrue(new Consumers(log).list().stream().anyMatch(consumer -> "bare".equals(consumer.name()) && consumer.owner().isEmpty()));
+        assertTrue(new Consumers(log)
+                .list().stream()
+                        .anyMatch(consumer -> "bare".equals(consumer.name())
+                                && consumer.owner().isEmpty()));
     }
 
     private static String one(Statement sql, String query) throws SQLException {

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 final class LibertyServer implements AutoCloseable {
     static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
 
-    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Path user = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "liberty");
     private final Path folder = user.resolve("servers/defaultServer");
     private final StringBuilder xml = new StringBuilder();
@@ -27,7 +28,8 @@ final class LibertyServer implements AutoCloseable {
         xml.append("""
                 <featureManager><platform>jakartaee-11.0</platform><platform>microProfile-7.1</platform>%s</featureManager>
                 <httpEndpoint id="defaultHttpEndpoint" host="127.0.0.1" httpPort="${PORT}" httpsPort="-1" onError="FAIL"/>
-                """.formatted(features.replaceAll("\\w+", "<feature>$0</feature>"))).append(resources);
+                """.formatted(features.replaceAll("\\w+", "<feature>$0</feature>")))
+                .append(resources);
     }
 
     /** @param files the content of {@code META-INF} */
@@ -39,7 +41,8 @@ final class LibertyServer implements AutoCloseable {
         for (var file : files.entrySet()) {
             Files.writeString(meta.resolve(file.getKey()), file.getValue());
         }
-        xml.append("<webApplication location='%s.war'><classloader apiTypeVisibility='+third-party'/></webApplication>".formatted(name));
+        xml.append("<webApplication location='%s.war'><classloader apiTypeVisibility='+third-party'/></webApplication>"
+                .formatted(name));
     }
 
     private static void copy(Path from, Path to) throws IOException {
@@ -55,8 +58,12 @@ final class LibertyServer implements AutoCloseable {
         Files.writeString(folder.resolve("server.xml"), "<server>" + xml + "</server>");
         ProcessBuilder liberty = new ProcessBuilder(System.getenv("WLP_HOME") + "/bin/server", "run");
         liberty.environment().putAll(Map.of("WLP_USER_DIR", user.toString(), "LOG_URL", logUrl));
-        process = liberty.redirectErrorStream(true).redirectOutput(user.resolve("output").toFile()).start();
-        await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofSeconds(1)).ignoreExceptions()
+        process = liberty.redirectErrorStream(true)
+                .redirectOutput(user.resolve("output").toFile())
+                .start();
+        await().atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(1))
+                .ignoreExceptions()
                 .until(() -> call("GET", "/health/ready").startsWith("{\"status\":\"UP\""));
     }
 
@@ -77,7 +84,10 @@ final class LibertyServer implements AutoCloseable {
     public void close() {
         if (process != null) {
             process.destroy();
-            process.onExit().completeOnTimeout(process, 1, TimeUnit.MINUTES).join().destroyForcibly();
+            process.onExit()
+                    .completeOnTimeout(process, 1, TimeUnit.MINUTES)
+                    .join()
+                    .destroyForcibly();
         }
     }
 }

@@ -49,7 +49,10 @@ class InboxListenersTest {
     private static final String TRACE = "1234567890abcdef1122334455667788";
 
     private final String name = "n" + System.nanoTime();
-    private final DriverManagerDataSource database = new DriverManagerDataSource(System.getenv("DATABASE_URL") + "?currentSchema=" + name, System.getenv("PGUSER"), System.getenv("PGPASSWORD"));
+    private final DriverManagerDataSource database = new DriverManagerDataSource(
+            System.getenv("DATABASE_URL") + "?currentSchema=" + name,
+            System.getenv("PGUSER"),
+            System.getenv("PGPASSWORD"));
     private final JdbcTemplate sql = new JdbcTemplate(database);
 
     record Paid(long cents) {}
@@ -163,17 +166,22 @@ class InboxListenersTest {
         try (ConfigurableApplicationContext context = start(storage)) {
             Application application = context.getBean(Application.class);
             assertThat(sql.queryForList("TABLE earlier_tables", String.class)).doesNotContain("inbox", "outbox");
-            assertThatThrownBy(() -> application.outbox.append(name, new Billed(9))).hasMessageContaining("no transaction");
+            assertThatThrownBy(() -> application.outbox.append(name, new Billed(9)))
+                    .hasMessageContaining("no transaction");
 
             for (int cents : List.of(5, 5, 7)) {
                 log.stream(name).append("""
                         {"type":"paid","cents":%d,"eventId":"e%d","traceparent":"00-%s-aabbccddeeff0011-01"}""".formatted(cents, cents, TRACE));
             }
-            patiently().untilAsserted(() -> assertThat(application.audited).map(Billed::cents).containsExactly(0L, 5L, 7L));
+            patiently()
+                    .untilAsserted(() ->
+                            assertThat(application.audited).map(Billed::cents).containsExactly(0L, 5L, 7L));
             patiently().untilAsserted(() -> assertThat(application.traces).containsExactly(TRACE, TRACE));
 
             log.erase(name, "request").toCompletableFuture().join();
-            patiently().untilAsserted(() -> assertThat(sql.queryForList("SELECT cents FROM bills ORDER BY id", Long.class)).containsExactly(5L, 7L, -1L));
+            patiently()
+                    .untilAsserted(() -> assertThat(sql.queryForList("SELECT cents FROM bills ORDER BY id", Long.class))
+                            .containsExactly(5L, 7L, -1L));
         }
     }
 

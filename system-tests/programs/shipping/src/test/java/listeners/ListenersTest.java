@@ -134,7 +134,10 @@ class ListenersTest {
     @Test
     void shouldGiveAHandlerTheShutdownTimeoutOfSpring(LogClient log) {
         log.stream(name).append("begun");
-        application.withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=60s").withBean(Blocked.class).run(context -> awaitSeen("begun"));
+        application
+                .withPropertyValues("spring.lifecycle.timeout-per-shutdown-phase=60s")
+                .withBean(Blocked.class)
+                .run(context -> awaitSeen("begun"));
 
         assertThat(SEEN).containsExactly("begun", "finished");
     }

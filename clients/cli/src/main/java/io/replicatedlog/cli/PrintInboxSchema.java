@@ -1,12 +1,12 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.postgres.Schema;
 import io.replicatedlog.cli.shell.Lines;
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.postgres.Schema;
 import java.util.concurrent.Callable;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -22,7 +22,10 @@ final class PrintInboxSchema implements Callable<Integer> {
     @Option(names = "--print-schema", required = true, description = "Print the SQL, for a migration.")
     boolean printsSchema;
 
-    @Option(names = "--table", paramLabel = "TABLE", description = "The table, optionally as SCHEMA.TABLE. Default: inbox.")
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "The table, optionally as SCHEMA.TABLE. Default: inbox.")
     String table = "inbox";
 
     PrintInboxSchema(Shell shell) {

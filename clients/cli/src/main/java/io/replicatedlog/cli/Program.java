@@ -43,7 +43,7 @@ final class Program {
             Consume.class,
             ListConsumers.class,
             PrintInboxSchema.class,
-RelayOutbox.class,
+            RelayOutbox.class,
             MirrorStreams.class,
             ShowStatus.class,
             ChangeMembers.class,

@@ -219,7 +219,8 @@ class EndOfCommandTest {
                     "handled 0 entries",
                     EndOfCommandTest::storePosition),
             new Row("inbox", "--print-schema", Work.OUTPUT, false, "\\);", "after 0 lines", "after 0 lines", box -> {}),
-new Row("outbox",
+            new Row(
+                    "outbox",
                     "--print-schema",
                     Work.OUTPUT,
                     false,

@@ -29,9 +29,10 @@ record IncomingSettings(
     static IncomingSettings read(Attributes attributes, Set<String> taken, LogClient log, Payloads payloads) {
         ServiceSettings settings = attributes.settings();
         if (settings.isOn("inbox", false)) {
-            throw new IllegalArgumentException(settings.nameOf("inbox")
-                    + " is not supported, because a channel does not control its method's transaction."
-                    + " Replace the channel with a call of Inbox.consume in an observer of Startup; see docs/develop/inbox.md");
+            throw new IllegalArgumentException(
+                    settings.nameOf("inbox")
+                            + " is not supported, because a channel does not control its method's transaction."
+                            + " Replace the channel with a call of Inbox.consume in an observer of Startup; see docs/develop/inbox.md");
         }
         String consumer = settings.required("consumer", name -> consumer(name, taken, log));
         String streams = attributes.stream(names -> streams(names, consumer, log));

@@ -91,7 +91,9 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         Method write = type.getMethod(isJackson ? "writeValueAsString" : "toJson", Object.class);
         Method read = type.getMethod(isJackson ? "readValue" : "fromJson", String.class, Class.class);
         EventMapper.Reading plain = (json, target) -> call(mapper, read, json, target);
-        return new EventMapper(event -> (String) call(mapper, write, event), isJackson ? jacksonReading(type, mapper).orElse(plain) : plain);
+        return new EventMapper(
+                event -> (String) call(mapper, write, event),
+                isJackson ? jacksonReading(type, mapper).orElse(plain) : plain);
     }
 
     /**
@@ -108,13 +110,19 @@ final class DefaultMappers extends ClassValue<EventMapper> {
             Map<Method, Object> switches = new HashMap<>();
             Class<?> features = sibling(type, "DeserializationFeature");
             if (isJackson3) {
-                switches.put(readers.getMethod("without", features), features.getField("FAIL_ON_NULL_FOR_PRIMITIVES").get(null));
+                switches.put(
+                        readers.getMethod("without", features),
+                        features.getField("FAIL_ON_NULL_FOR_PRIMITIVES").get(null));
             }
-            Object config = type.getMethod(isJackson3 ? "deserializationConfig" : "getDeserializationConfig").invoke(mapper);
-            if (Boolean.FALSE.equals(config.getClass().getMethod("hasExplicitTimeZone").invoke(config))) {
+            Object config = type.getMethod(isJackson3 ? "deserializationConfig" : "getDeserializationConfig")
+                    .invoke(mapper);
+            if (Boolean.FALSE.equals(
+                    config.getClass().getMethod("hasExplicitTimeZone").invoke(config))) {
                 switches.put(
                         readers.getMethod("without", isJackson3 ? sibling(type, "cfg.DatatypeFeature") : features),
-                        (isJackson3 ? sibling(type, "cfg.DateTimeFeature") : features).getField("ADJUST_DATES_TO_CONTEXT_TIME_ZONE").get(null));
+                        (isJackson3 ? sibling(type, "cfg.DateTimeFeature") : features)
+                                .getField("ADJUST_DATES_TO_CONTEXT_TIME_ZONE")
+                                .get(null));
             }
             Method read = readers.getMethod("readValue", String.class);
             return Optional.of((json, target) -> {

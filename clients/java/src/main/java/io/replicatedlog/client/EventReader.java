@@ -62,7 +62,9 @@ final class EventReader {
             return mapper.fromJson(message, type);
         } catch (IOException | RuntimeException e) {
             JsonObjectBuilder builder = copy(json);
-            OUTBOX_FIELDS.stream().filter(name -> json.containsKey(name) && !namesOf(type).declares(name, json)).forEach(builder::remove);
+            OUTBOX_FIELDS.stream()
+                    .filter(name -> json.containsKey(name) && !namesOf(type).declares(name, json))
+                    .forEach(builder::remove);
             JsonObject rest = builder.build();
             if (rest.size() < json.size()) {
                 return readDroppingAddedFields(rest.toString(), rest, type);
@@ -71,9 +73,11 @@ final class EventReader {
                 throw e;
             }
             try {
-                return mapper.fromJson(copy(json).remove(EventClasses.TYPE).build().toString(), type);
+                return mapper.fromJson(
+                        copy(json).remove(EventClasses.TYPE).build().toString(), type);
             } catch (IOException | RuntimeException withoutType) {
-                if (String.valueOf(withoutType.getMessage()).contains("'type'")) { // Jackson misses it, so the first failure is the true one
+                if (String.valueOf(withoutType.getMessage())
+                        .contains("'type'")) { // Jackson misses it, so the first failure is the true one
                     throw e;
                 }
                 throw withoutType;
@@ -90,7 +94,9 @@ final class EventReader {
         if (value instanceof JsonArray array) {
             return adaptElements(array, raw.isArray() ? raw.getComponentType() : elementOf(type), conversion);
         }
-        return value instanceof JsonObject object && raw != Object.class ? adaptFields(object, type, conversion) : conversion.apply(value, raw);
+        return value instanceof JsonObject object && raw != Object.class
+                ? adaptFields(object, type, conversion)
+                : conversion.apply(value, raw);
     }
 
     private JsonArray adaptElements(JsonArray array, Type element, Conversion conversion) {
@@ -115,10 +121,16 @@ final class EventReader {
         JsonObjectBuilder changed = null;
         for (Map.Entry<String, JsonValue> stored : object.entrySet()) {
             String name = stored.getKey();
-            Optional<FieldNames.Match> match = isMap ? Optional.empty() : namesOf(raw).match(name, object);
-            Type declared = isMap ? elementOf(type) : match.map(one -> resolve(one.field().getGenericType(), type)).orElse(Object.class);
+            Optional<FieldNames.Match> match =
+                    isMap ? Optional.empty() : namesOf(raw).match(name, object);
+            Type declared = isMap
+                    ? elementOf(type)
+                    : match.map(one -> resolve(one.field().getGenericType(), type))
+                            .orElse(Object.class);
             JsonValue value = adapt(stored.getValue(), declared, conversion);
-            String wanted = match.filter(one -> mayRename(name, one, object)).map(FieldNames.Match::name).orElse(name);
+            String wanted = match.filter(one -> mayRename(name, one, object))
+                    .map(FieldNames.Match::name)
+                    .orElse(name);
             if (value != stored.getValue() || !wanted.equals(name)) {
                 changed = changed == null ? copy(object) : changed;
                 (wanted.equals(name) ? changed : changed.remove(name)).add(wanted, value);
@@ -129,7 +141,8 @@ final class EventReader {
 
     /** A field of the outbox must not end up in a field of the application that merely has a similar name. */
     private static boolean mayRename(String name, FieldNames.Match match, JsonObject object) {
-        return !object.containsKey(match.name()) && (!OUTBOX_FIELDS.contains(name) || match.field().getName().equals(name));
+        return !object.containsKey(match.name())
+                && (!OUTBOX_FIELDS.contains(name) || match.field().getName().equals(name));
     }
 
     private FieldNames namesOf(Class<?> type) {
@@ -147,7 +160,8 @@ final class EventReader {
     }
 
     private static Type elementOf(Type container) {
-        Type[] arguments = container instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
+        Type[] arguments =
+                container instanceof ParameterizedType generic ? generic.getActualTypeArguments() : new Type[0];
         return arguments.length == 0 ? Object.class : arguments[arguments.length - 1];
     }
 

@@ -66,13 +66,14 @@ public class Events<E> {
     /** Returns these events, which skip the given types for which they have no class. {@code "*"} skips all, and logs each once. */
     public Events<E> ignoring(String... types) {
         List<String> named = List.of(types);
-        return new Events<>(log, writer, reader, classes, isIgnored.or(named::contains).or(type -> {
-            boolean isSkipped = named.contains("*");
-            if (isSkipped) {
-                classes.reportSkipped(type);
-            }
-            return isSkipped;
-        }));
+        return new Events<>(
+                log, writer, reader, classes, isIgnored.or(named::contains).or(type -> {
+                    boolean isSkipped = named.contains("*");
+                    if (isSkipped) {
+                        classes.reportSkipped(type);
+                    }
+                    return isSkipped;
+                }));
     }
 
     /** Appends an event, and returns once a majority of the nodes has stored it. */

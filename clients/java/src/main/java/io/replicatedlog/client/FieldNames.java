@@ -45,10 +45,13 @@ final class FieldNames {
     }
 
     private static Stream<Field> fieldsOf(Class<?> type) {
-        Stream<Field> own = Stream.<Class<?>>iterate(type, level -> level != null && !level.getName().startsWith("java."), Class::getSuperclass)
+        Stream<Field> own = Stream.<Class<?>>iterate(
+                        type, level -> level != null && !level.getName().startsWith("java."), Class::getSuperclass)
                 .flatMap(FieldNames::declaredIn)
                 .filter(field -> !Modifier.isStatic(field.getModifiers()));
-        return type.isSealed() ? Stream.concat(own, Stream.of(type.getPermittedSubclasses()).flatMap(FieldNames::fieldsOf)) : own;
+        return type.isSealed()
+                ? Stream.concat(own, Stream.of(type.getPermittedSubclasses()).flatMap(FieldNames::fieldsOf))
+                : own;
     }
 
     private static Stream<Field> declaredIn(Class<?> type) {
@@ -73,28 +76,47 @@ final class FieldNames {
 
     /** Returns whether the class takes exactly this name, which must be one of a few constants. */
     boolean declares(String name, JsonObject stored) {
-        return declared.computeIfAbsent(name, any ->
-                match(name, stored).filter(match -> match.name().equals(name) && match.field().getName().equals(name)).isPresent()
+        return declared.computeIfAbsent(
+                name,
+                any -> match(name, stored)
+                                .filter(match -> match.name().equals(name)
+                                        && match.field().getName().equals(name))
+                                .isPresent()
                         || isKnown(name, stored));
     }
 
     private Optional<Field> fieldFor(String name) {
         String letters = lettersOf(name);
-        List<Field> similar = fields.stream().filter(field -> lettersOf(field.getName()).equals(letters)).toList();
+        List<Field> similar = fields.stream()
+                .filter(field -> lettersOf(field.getName()).equals(letters))
+                .toList();
         boolean isUnique = similar.stream().map(Field::getName).distinct().count() == 1;
-        return similar.stream().filter(field -> isUnique || field.getName().equals(name)).findFirst();
+        return similar.stream()
+                .filter(field -> isUnique || field.getName().equals(name))
+                .findFirst();
     }
 
     private static String lettersOf(String name) {
-        return name.replace("_", "").replace("-", "").replace(".", "").replace(" ", "").toLowerCase(Locale.ROOT);
+        return name.replace("_", "")
+                .replace("-", "")
+                .replace(".", "")
+                .replace(" ", "")
+                .toLowerCase(Locale.ROOT);
     }
 
     private String spellingOf(Field field, String name, JsonObject stored) {
         String own = field.getName();
         // Jackson treats a run of capitals as one word, and JSON Binding as one word each.
-        Stream<String> spellings = Stream.of("(?<=[^\\p{Lu}_])(?=\\p{Lu})", "(?<=.)(?=\\p{Lu})", "(?<=\\P{Lu})(?=\\p{Lu})|(?<=.)(?=\\p{Lu}\\p{Ll})")
-                .flatMap(boundary -> Stream.of("", "_", "-", ".", " ").map(separator -> own.replaceAll(boundary, separator)))
-                .flatMap(words -> Stream.of(words.toLowerCase(Locale.ROOT), words.toUpperCase(Locale.ROOT), Character.toUpperCase(words.charAt(0)) + words.substring(1)));
+        Stream<String> spellings = Stream.of(
+                        "(?<=[^\\p{Lu}_])(?=\\p{Lu})",
+                        "(?<=.)(?=\\p{Lu})",
+                        "(?<=\\P{Lu})(?=\\p{Lu})|(?<=.)(?=\\p{Lu}\\p{Ll})")
+                .flatMap(boundary ->
+                        Stream.of("", "_", "-", ".", " ").map(separator -> own.replaceAll(boundary, separator)))
+                .flatMap(words -> Stream.of(
+                        words.toLowerCase(Locale.ROOT),
+                        words.toUpperCase(Locale.ROOT),
+                        Character.toUpperCase(words.charAt(0)) + words.substring(1)));
         return Stream.concat(Stream.of(name, own), spellings)
                 .distinct()
                 .filter(spelling -> fieldFor(spelling).equals(Optional.of(field)) && isKnown(spelling, stored))
@@ -103,32 +125,41 @@ final class FieldNames {
     }
 
     private boolean isKnown(String name, JsonObject stored) {
-        var array = ClientJson.newArray().add(MARKER).add(ClientJson.newObject()).build();
+        var array =
+                ClientJson.newArray().add(MARKER).add(ClientJson.newObject()).build();
         // A polymorphic class needs the stored field that selects it, but a strict mapper may reject that field.
-        return Stream.of(JsonValue.EMPTY_JSON_OBJECT, stored).anyMatch(context -> Stream.of(array.get(0), array)
-                .anyMatch(marker -> !outcome(name, marker, context).equals(outcome(MARKER, marker, context))));
+        return Stream.of(JsonValue.EMPTY_JSON_OBJECT, stored)
+                .anyMatch(context -> Stream.of(array.get(0), array)
+                        .anyMatch(marker -> !outcome(name, marker, context).equals(outcome(MARKER, marker, context))));
     }
 
     /** Returns whether the marker arrived in the object, or else where the mapper failed. */
     private Object outcome(String name, JsonValue marker, JsonObject stored) {
         JsonObjectBuilder probe = ClientJson.newObject().add(name, marker);
         stored.forEach((other, value) -> {
-            boolean maySelectClass = value instanceof JsonString && (EventClasses.TYPE.equals(other) || fieldFor(other).isEmpty());
+            boolean maySelectClass = value instanceof JsonString
+                    && (EventClasses.TYPE.equals(other) || fieldFor(other).isEmpty());
             if (maySelectClass && !other.equals(name) && !EventReader.OUTBOX_FIELDS.contains(other)) {
                 probe.add(other, value);
             }
         });
         try {
             Object read = mapper.fromJson(probe.build().toString(), type);
-            Field field = fieldFor(name).filter(one -> one.getDeclaringClass().isInstance(read) && one.trySetAccessible()).orElse(null);
+            Field field = fieldFor(name)
+                    .filter(one -> one.getDeclaringClass().isInstance(read) && one.trySetAccessible())
+                    .orElse(null);
             return field != null && String.valueOf(field.get(read)).contains(MARKER);
         } catch (IOException | IllegalAccessException | RuntimeException | AssertionError e) {
-            Throwable cause = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause).limit(MAX_CAUSES).reduce(e, (outer, inner) -> inner);
+            Throwable cause = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .limit(MAX_CAUSES)
+                    .reduce(e, (outer, inner) -> inner);
             // Frames of reflection change as the JVM warms up, and so do those of a NullPointerException.
-            return List.of(cause.getClass(), Stream.of(cause.getStackTrace())
-                    .limit(cause instanceof NullPointerException ? 0 : COMPARED_FRAMES)
-                    .takeWhile(frame -> !frame.getClassName().startsWith("jdk.internal."))
-                    .toList());
+            return List.of(
+                    cause.getClass(),
+                    Stream.of(cause.getStackTrace())
+                            .limit(cause instanceof NullPointerException ? 0 : COMPARED_FRAMES)
+                            .takeWhile(frame -> !frame.getClassName().startsWith("jdk.internal."))
+                            .toList());
         }
     }
 }

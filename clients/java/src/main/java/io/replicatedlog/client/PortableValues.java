@@ -20,10 +20,14 @@ final class PortableValues {
             return bytes(base64);
         }
         // Jackson 2 writes seconds with a fraction. A whole number could also mean milliseconds.
-        if (type == Duration.class && value instanceof JsonNumber seconds && seconds.bigDecimalValue().scale() > 0 && seconds.bigDecimalValue().scale() <= 9) {
+        if (type == Duration.class
+                && value instanceof JsonNumber seconds
+                && seconds.bigDecimalValue().scale() > 0
+                && seconds.bigDecimalValue().scale() <= 9) {
             return text("PT" + seconds.bigDecimalValue().toPlainString() + "S");
         }
-        if ((Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type)) && value instanceof JsonString time) {
+        if ((Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type))
+                && value instanceof JsonString time) {
             int zone = time.getString().indexOf('[');
             return zone < 0 ? value : text(time.getString().substring(0, zone));
         }

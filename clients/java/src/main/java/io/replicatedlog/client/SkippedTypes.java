@@ -20,7 +20,8 @@ final class SkippedTypes {
     synchronized void report(String type) {
         String name = type.substring(0, Math.min(type.length(), MAX_CHARACTERS));
         if (logged.size() < MAX_TYPES && logged.add(name)) {
-            LOG.info("Skipping events of type \"" + name.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}\"]", "?") + "\", because " + root.getName()
+            LOG.info("Skipping events of type \"" + name.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}\"]", "?") + "\", because "
+                    + root.getName()
                     + " has no class for it. If you renamed the class, keep its type with @EventType"
                     + (logged.size() == MAX_TYPES ? ". Further types are not logged" : ""));
         }

@@ -47,7 +47,13 @@ public class EventPortabilityTest {
         }
     }
 
-    public record Sold(long totalCents, boolean inFull, Object anyNote, Line firstLine, List<Line> allLines, Map<String, Line> byName) {}
+    public record Sold(
+            long totalCents,
+            boolean inFull,
+            Object anyNote,
+            Line firstLine,
+            List<Line> allLines,
+            Map<String, Line> byName) {}
 
     public static class Priced {
         public String currencyCode = "EUR";
@@ -55,40 +61,69 @@ public class EventPortabilityTest {
 
     public record Differing(byte[] bytes, List<Duration> waits, Date date, OffsetDateTime time) {}
 
-    public record Common(BigDecimal sum, UUID id, Set<DayOfWeek> days, Instant at, LocalDate day, LocalDateTime local, Differing[] nested) {}
+    public record Common(
+            BigDecimal sum,
+            UUID id,
+            Set<DayOfWeek> days,
+            Instant at,
+            LocalDate day,
+            LocalDateTime local,
+            Differing[] nested) {}
 
     public record Plain(long cents) {}
 
-    public record Some(long cents, @JsonProperty("eventId") @JsonbProperty("eventId") String id) {}
+    public record Some(
+            long cents,
+
+            @JsonProperty("eventId") @JsonbProperty("eventId")
+            String id) {}
 
     public record All(long cents, String eventId, Instant eventTime, String traceparent) {}
 
-    public record Annotated(@JsonAlias("total_cents") long totalCents, @JsonIgnore String secretNote, String userName, String username) {}
+    public record Annotated(
+            @JsonAlias("total_cents") long totalCents,
+            @JsonIgnore String secretNote,
+            String userName,
+            String username) {}
 
     private static ObjectMapper jackson2() {
-        return new ObjectMapper().findAndRegisterModules().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
+        return new ObjectMapper()
+                .findAndRegisterModules()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS);
     }
 
     static Stream<Object> defaults() {
-        return Stream.of(DefaultMappers.FOR_CLASS.get(Plain.class), jackson2(), new JsonMapper(), JsonbBuilder.create());
+        return Stream.of(
+                DefaultMappers.FOR_CLASS.get(Plain.class), jackson2(), new JsonMapper(), JsonbBuilder.create());
     }
 
     static Stream<Object> strict() {
         return Stream.of(
                 jackson2().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES),
-                jackson2().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE),
-                JsonMapper.builder().enable(tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build(),
+                jackson2()
+                        .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE),
+                JsonMapper.builder()
+                        .enable(tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .build(),
                 JsonbBuilder.create(new JsonbConfig().setProperty("jsonb.fail-on-unknown-properties", true)));
     }
 
     static Stream<Object> namings() {
         ObjectMapper own = jackson2().setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE);
-        return Stream.concat(Stream.concat(defaults(), strict()), Stream.of(
-                new EventMapper(own::writeValueAsString, own::readValue),
-                jackson2().setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE),
-                jackson2().setPropertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE),
-                JsonMapper.builder().propertyNamingStrategy(tools.jackson.databind.PropertyNamingStrategies.UPPER_SNAKE_CASE).build(),
-                JsonbBuilder.create(new JsonbConfig().withPropertyNamingStrategy("LOWER_CASE_WITH_UNDERSCORES"))));
+        return Stream.concat(
+                Stream.concat(defaults(), strict()),
+                Stream.of(
+                        new EventMapper(own::writeValueAsString, own::readValue),
+                        jackson2().setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE),
+                        jackson2().setPropertyNamingStrategy(PropertyNamingStrategies.UPPER_CAMEL_CASE),
+                        JsonMapper.builder()
+                                .propertyNamingStrategy(
+                                        tools.jackson.databind.PropertyNamingStrategies.UPPER_SNAKE_CASE)
+                                .build(),
+                        JsonbBuilder.create(
+                                new JsonbConfig().withPropertyNamingStrategy("LOWER_CASE_WITH_UNDERSCORES"))));
     }
 
     private static <E> Events<E> events(Class<E> type, Object mapper) {
@@ -107,8 +142,12 @@ public class EventPortabilityTest {
         Sold sold = new Sold(1200, true, "note", line, List.of(line), Map.of("unit_cents", line));
         Events<Sold> reader = events(Sold.class, mapper);
 
-        namings().forEach(writer -> assertThat(reader.toEvent(events(Sold.class, writer).toMessage(sold))).contains(sold));
-        assertThat(read(Priced.class, mapper, "{'type':'priced','currency.code':'CHF'}").currencyCode).isEqualTo("CHF");
+        namings()
+                .forEach(writer -> assertThat(
+                                reader.toEvent(events(Sold.class, writer).toMessage(sold)))
+                        .contains(sold));
+        assertThat(read(Priced.class, mapper, "{'type':'priced','currency.code':'CHF'}").currencyCode)
+                .isEqualTo("CHF");
         assertThat(read(Account.class, mapper, "{'type':'opened','CENTS':4}")).isEqualTo(new Opened(4));
     }
 
@@ -120,13 +159,16 @@ public class EventPortabilityTest {
             calls.add(json);
             return jackson.readValue(json, type);
         }));
-        String message = "{ 'type':'annotated','total_cents':5,'secret_note':'x','username':'a','user_name':'b','more':1}".replace('\'', '"');
+        String message =
+                "{ 'type':'annotated','total_cents':5,'secret_note':'x','username':'a','user_name':'b','more':1}"
+                        .replace('\'', '"');
         events.toEvent(message);
         calls.clear();
 
         assertThat(events.toEvent(message)).contains(new Annotated(5, null, null, "a"));
         assertThat(calls).containsExactly(message);
-        assertThat(read(Plain.class, jackson, "{'type':'plain','cents':1,'Cents':2}")).isEqualTo(new Plain(1));
+        assertThat(read(Plain.class, jackson, "{'type':'plain','cents':1,'Cents':2}"))
+                .isEqualTo(new Plain(1));
     }
 
     @ParameterizedTest
@@ -138,7 +180,8 @@ public class EventPortabilityTest {
     /** Jackson 3.1 treats a missing primitive as this null, while 3.3 tells them apart. */
     @Test
     void shouldReadANullPrimitiveWithJackson3AsJackson2Does() {
-        assertThat(read(Plain.class, new JsonMapper(), "{'type':'plain','cents':null}")).isEqualTo(new Plain(0));
+        assertThat(read(Plain.class, new JsonMapper(), "{'type':'plain','cents':null}"))
+                .isEqualTo(new Plain(0));
     }
 
     @ParameterizedTest
@@ -146,19 +189,39 @@ public class EventPortabilityTest {
     void shouldReadThePortableTypesOfEveryMapper(Object mapper) {
         OffsetDateTime time = OffsetDateTime.parse("2024-01-01T10:00+02:00");
         Differing[] nested = {
-            new Differing(new byte[] {1, -2}, List.of(Duration.ofMillis(-1500), Duration.ofNanos(1)), new Date(1_700_000_000_123L), time),
-            new Differing(new byte[0], List.of(Duration.ZERO, Duration.ofDays(2), Duration.ofMillis(-500)), new Date(0), time)
+            new Differing(
+                    new byte[] {1, -2},
+                    List.of(Duration.ofMillis(-1500), Duration.ofNanos(1)),
+                    new Date(1_700_000_000_123L),
+                    time),
+            new Differing(
+                    new byte[0], List.of(Duration.ZERO, Duration.ofDays(2), Duration.ofMillis(-500)), new Date(0), time)
         };
-        Common event = new Common(new BigDecimal("12.50"), new UUID(1, 2), Set.of(DayOfWeek.MONDAY), time.toInstant(), time.toLocalDate(), time.toLocalDateTime(), nested);
+        Common event = new Common(
+                new BigDecimal("12.50"),
+                new UUID(1, 2),
+                Set.of(DayOfWeek.MONDAY),
+                time.toInstant(),
+                time.toLocalDate(),
+                time.toLocalDateTime(),
+                nested);
 
-        defaults().forEach(writer -> assertThat(read(Common.class, mapper, events(Common.class, writer).toMessage(event))).usingRecursiveComparison().isEqualTo(event));
+        defaults()
+                .forEach(writer -> assertThat(read(
+                                Common.class,
+                                mapper,
+                                events(Common.class, writer).toMessage(event)))
+                        .usingRecursiveComparison()
+                        .isEqualTo(event));
     }
 
     @Test
     void shouldKeepTheTimeZoneThatTheApplicationChose() {
         ObjectMapper mapper = jackson2().setTimeZone(TimeZone.getTimeZone("GMT+5"));
 
-        assertThat(read(Differing.class, mapper, "{'type':'differing','time':'2024-01-01T10:00:00Z'}").time()).hasToString("2024-01-01T15:00+05:00");
+        assertThat(read(Differing.class, mapper, "{'type':'differing','time':'2024-01-01T10:00:00Z'}")
+                        .time())
+                .hasToString("2024-01-01T15:00+05:00");
     }
 
     @ParameterizedTest
@@ -166,13 +229,20 @@ public class EventPortabilityTest {
     void shouldDropOnlyUndeclaredFieldsOfTheOutbox(Object mapper) {
         String added = "'eventId':'e','eventTime':'1970-01-01T00:00:00Z','traceparent':'t'}";
 
-        assertThat(read(Plain.class, mapper, "{'type':'plain','cents':1," + added)).isEqualTo(new Plain(1));
-        assertThat(read(Some.class, mapper, "{'type':'some','cents':1," + added)).isEqualTo(new Some(1, "e"));
-        assertThat(read(All.class, mapper, "{'type':'all','cents':1," + added)).isEqualTo(new All(1, "e", Instant.EPOCH, "t"));
-        assertThat(read(Account.class, mapper, "{'type':'opened','cents':1," + added)).isEqualTo(new Opened(1));
-        assertThat(read(Priced.class, mapper, "{'type':'priced'," + added).currencyCode).isEqualTo("EUR");
-        assertThatThrownBy(() -> read(Priced.class, mapper, "{'type':'priced','surplus':1," + added)).hasStackTraceContaining("surplus");
-        assertThatThrownBy(() -> read(All.class, mapper, "{'type':'all','cents':1,'eventTime':'soon'}")).hasStackTraceContaining("soon");
+        assertThat(read(Plain.class, mapper, "{'type':'plain','cents':1," + added))
+                .isEqualTo(new Plain(1));
+        assertThat(read(Some.class, mapper, "{'type':'some','cents':1," + added))
+                .isEqualTo(new Some(1, "e"));
+        assertThat(read(All.class, mapper, "{'type':'all','cents':1," + added))
+                .isEqualTo(new All(1, "e", Instant.EPOCH, "t"));
+        assertThat(read(Account.class, mapper, "{'type':'opened','cents':1," + added))
+                .isEqualTo(new Opened(1));
+        assertThat(read(Priced.class, mapper, "{'type':'priced'," + added).currencyCode)
+                .isEqualTo("EUR");
+        assertThatThrownBy(() -> read(Priced.class, mapper, "{'type':'priced','surplus':1," + added))
+                .hasStackTraceContaining("surplus");
+        assertThatThrownBy(() -> read(All.class, mapper, "{'type':'all','cents':1,'eventTime':'soon'}"))
+                .hasStackTraceContaining("soon");
     }
 
     @Test
@@ -182,8 +252,11 @@ public class EventPortabilityTest {
         Logger logger = Logger.getLogger(Events.class.getName());
         logger.setFilter(line -> !lines.add(line.getMessage()));
         try {
-            Stream.concat(Stream.of("named", "old", "old", "a\\nb" + "c".repeat(5000)), IntStream.range(0, 2000).boxed())
-                    .forEach(type -> assertThat(events.toEvent("{\"type\":\"" + type + "\"}")).isEmpty());
+            Stream.concat(
+                            Stream.of("named", "old", "old", "a\\nb" + "c".repeat(5000)),
+                            IntStream.range(0, 2000).boxed())
+                    .forEach(type -> assertThat(events.toEvent("{\"type\":\"" + type + "\"}"))
+                            .isEmpty());
         } finally {
             logger.setFilter(null);
         }

@@ -217,10 +217,15 @@ class SecretsTest {
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(),
                         new Class<?>[] {Config.class},
-                        (proxy, method, arguments) -> "getPropertyNames".equals(method.getName()) ? List.of() : Optional.ofNullable(
-                                        Map.of("replicatedlog.client.nodes", urls, "replicatedlog.client.token", token)
+                        (proxy, method, arguments) -> "getPropertyNames".equals(method.getName())
+                                ? List.of()
+                                : Optional.ofNullable(Map.of(
+                                                        "replicatedlog.client.nodes",
+                                                        urls,
+                                                        "replicatedlog.client.token",
+                                                        token)
                                                 .get(arguments[0]))
-                                .map(Supplier::get)));
+                                        .map(Supplier::get)));
         Method open = LogClientProducer.class.getDeclaredMethod("open");
         open.setAccessible(true);
         collect(catchThrowable(() -> open.invoke(producer)));

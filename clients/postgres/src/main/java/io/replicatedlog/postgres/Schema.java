@@ -59,7 +59,7 @@ public final class Schema {
     /** The statements that create everything. */
     public String script() {
         String script = resource(kind + ".sql");
-return script.contains("${migration}") ? script.replace("${migration}", migration()) : script;
+        return script.contains("${migration}") ? script.replace("${migration}", migration()) : script;
     }
 
     /** The statement that gives the tables of an earlier release what they lack. */

@@ -52,7 +52,11 @@ final class CachedTestContexts implements TestExecutionListener, Ordered {
     }
 
     private static void switchTo(TestContext test, boolean isInProgress) {
-        LogLifecycle own = test.hasApplicationContext() ? test.getApplicationContext().getBeanProvider(LogLifecycle.class).getIfUnique() : null;
+        LogLifecycle own = test.hasApplicationContext()
+                ? test.getApplicationContext()
+                        .getBeanProvider(LogLifecycle.class)
+                        .getIfUnique()
+                : null;
         synchronized (USERS) {
             for (LogLifecycle other : List.copyOf(USERS.keySet())) {
                 if (other != own && USERS.remove(other, Set.of())) {

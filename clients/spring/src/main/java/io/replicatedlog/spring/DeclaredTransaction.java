@@ -20,12 +20,19 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.util.StringUtils;
 
 /** Checks the {@code @Transactional} of a listener, whether Spring's or Jakarta's. Needs spring-tx. */
-record DeclaredTransaction(ConfigurableListableBeanFactory beans, Method method, Class<?> type, TransactionAttribute attribute) {
+record DeclaredTransaction(
+        ConfigurableListableBeanFactory beans, Method method, Class<?> type, TransactionAttribute attribute) {
 
     /** NESTED is missing because a rollback to its savepoint would leave the event recorded. */
-    private static final Set<Integer> JOINING = Set.of(TransactionDefinition.PROPAGATION_REQUIRED, TransactionDefinition.PROPAGATION_MANDATORY, TransactionDefinition.PROPAGATION_SUPPORTS);
+    private static final Set<Integer> JOINING = Set.of(
+            TransactionDefinition.PROPAGATION_REQUIRED,
+            TransactionDefinition.PROPAGATION_MANDATORY,
+            TransactionDefinition.PROPAGATION_SUPPORTS);
 
-    private static final Set<Integer> BEGINNING = Set.of(TransactionDefinition.PROPAGATION_REQUIRED, TransactionDefinition.PROPAGATION_REQUIRES_NEW, TransactionDefinition.PROPAGATION_NESTED);
+    private static final Set<Integer> BEGINNING = Set.of(
+            TransactionDefinition.PROPAGATION_REQUIRED,
+            TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+            TransactionDefinition.PROPAGATION_NESTED);
 
     static Optional<DeclaredTransaction> of(ConfigurableListableBeanFactory beans, Method method, Class<?> type) {
         return beans.getBeanProvider(TransactionAttributeSource.class).stream()
@@ -41,7 +48,8 @@ record DeclaredTransaction(ConfigurableListableBeanFactory beans, Method method,
             return List.of();
         }
         return Stream.of(method.getExceptionTypes())
-                .filter(thrown -> !RuntimeException.class.isAssignableFrom(thrown) && !Error.class.isAssignableFrom(thrown))
+                .filter(thrown ->
+                        !RuntimeException.class.isAssignableFrom(thrown) && !Error.class.isAssignableFrom(thrown))
                 .filter(thrown -> !attribute.rollbackOn(sampleOf(thrown)))
                 .map(Class::getSimpleName)
                 .toList();
@@ -49,7 +57,9 @@ record DeclaredTransaction(ConfigurableListableBeanFactory beans, Method method,
 
     /** Spring's rollback rules take only instances. */
     private static Throwable sampleOf(Class<?> thrown) {
-        return Modifier.isAbstract(thrown.getModifiers()) ? sampleOf(thrown.getSuperclass()) : (Throwable) new SpringObjenesis().newInstance(thrown);
+        return Modifier.isAbstract(thrown.getModifiers())
+                ? sampleOf(thrown.getSuperclass())
+                : (Throwable) new SpringObjenesis().newInstance(thrown);
     }
 
     void requireJoins(SpringTransactions inbox) {
@@ -57,22 +67,32 @@ record DeclaredTransaction(ConfigurableListableBeanFactory beans, Method method,
         if (!JOINING.contains(attribute.getPropagationBehavior())) {
             throw new IllegalArgumentException("Its propagation would leave the inbox's transaction" + remedy);
         }
-        if (attribute.getIsolationLevel() != TransactionDefinition.ISOLATION_DEFAULT || attribute.getTimeout() != TransactionDefinition.TIMEOUT_DEFAULT) {
+        if (attribute.getIsolationLevel() != TransactionDefinition.ISOLATION_DEFAULT
+                || attribute.getTimeout() != TransactionDefinition.TIMEOUT_DEFAULT) {
             throw new IllegalArgumentException("Its isolation level or timeout would have no effect" + remedy);
         }
         if (!inbox.manager().equals(manager())) {
-            throw new IllegalArgumentException("Its @Transactional does not use the inbox's transaction manager. Name that manager, or set replicatedlog.inbox.data-source to the listener's database");
+            throw new IllegalArgumentException(
+                    "Its @Transactional does not use the inbox's transaction manager. Name that manager, or set replicatedlog.inbox.data-source to the listener's database");
         }
     }
 
     /** Chooses in the same order as Spring's interceptor. */
     private TransactionManager manager() {
         if (StringUtils.hasText(attribute.getQualifier())) {
-            return BeanFactoryAnnotationUtils.qualifiedBeanOfType(beans, TransactionManager.class, attribute.getQualifier());
+            return BeanFactoryAnnotationUtils.qualifiedBeanOfType(
+                    beans, TransactionManager.class, attribute.getQualifier());
         }
         return Optional.ofNullable(AnnotatedElementUtils.getMergedAnnotation(type, Qualifier.class))
-                .flatMap(ofClass -> BeanFactoryAnnotationUtils.qualifiedBeansOfType(beans, TransactionManager.class, ofClass.value()).values().stream().findFirst())
-                .or(() -> Optional.ofNullable(beans.getBeanProvider(TransactionManagementConfigurer.class).getIfUnique()).map(TransactionManagementConfigurer::annotationDrivenTransactionManager))
+                .flatMap(ofClass ->
+                        BeanFactoryAnnotationUtils.qualifiedBeansOfType(
+                                        beans, TransactionManager.class, ofClass.value())
+                                .values()
+                                .stream()
+                                .findFirst())
+                .or(() -> Optional.ofNullable(beans.getBeanProvider(TransactionManagementConfigurer.class)
+                                .getIfUnique())
+                        .map(TransactionManagementConfigurer::annotationDrivenTransactionManager))
                 .orElseGet(() -> beans.getBeanProvider(TransactionManager.class).getIfUnique());
     }
 }

@@ -20,19 +20,28 @@ final class EnvironmentSettings {
 
     static ServiceSettings of(ConfigurableEnvironment environment) {
         List<String> names = environment.getPropertySources().stream()
-                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed ? Stream.of(listed.getPropertyNames()) : Stream.empty())
+                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
+                        ? Stream.of(listed.getPropertyNames())
+                        : Stream.empty())
                 .toList();
         Iterable<ConfigurationPropertySource> sources = ConfigurationPropertySources.get(environment);
         // The binder would ignore a placeholder without a value.
-        return ServiceSettings.of(name -> firstIn(sources, name).map(value -> environment.getConversionService().convert(value, String.class)).map(environment::resolveRequiredPlaceholders), names);
+        return ServiceSettings.of(
+                name -> firstIn(sources, name)
+                        .map(value -> environment.getConversionService().convert(value, String.class))
+                        .map(environment::resolveRequiredPlaceholders),
+                names);
     }
 
     private static Optional<Object> firstIn(Iterable<ConfigurationPropertySource> sources, String name) {
         ConfigurationPropertyName relaxed = ConfigurationPropertyName.adapt(name, '.');
         for (ConfigurationPropertySource source : sources) {
             Optional<Object> value = exactlyIn(source, name)
-                    .or(() -> Optional.ofNullable(source.getConfigurationProperty(relaxed)).map(ConfigurationProperty::getValue))
-                    .or(() -> Optional.ofNullable(new Binder(source).bind(relaxed, Bindable.listOf(String.class)).orElse(null)));
+                    .or(() -> Optional.ofNullable(source.getConfigurationProperty(relaxed))
+                            .map(ConfigurationProperty::getValue))
+                    .or(() -> Optional.ofNullable(new Binder(source)
+                            .bind(relaxed, Bindable.listOf(String.class))
+                            .orElse(null)));
             if (value.isPresent()) {
                 return value;
             }
@@ -42,6 +51,8 @@ final class EnvironmentSettings {
 
     /** A consumer's name may contain characters that the binder drops. */
     private static Optional<Object> exactlyIn(ConfigurationPropertySource source, String name) {
-        return source.getUnderlyingSource() instanceof PropertySource<?> properties ? Optional.ofNullable(properties.getProperty(name)) : Optional.empty();
+        return source.getUnderlyingSource() instanceof PropertySource<?> properties
+                ? Optional.ofNullable(properties.getProperty(name))
+                : Optional.empty();
     }
 }

@@ -43,7 +43,9 @@ final class EventsResolver extends ContextAnnotationAutowireCandidateResolver {
                 return beans.getBean(Messaging.class).injectedInbox();
             }
             if (!hasBean && events != null) {
-                return wanted == Events.class ? beans.getBean(LogClient.class).events(events) : beans.getBean(Messaging.class).outbox(events);
+                return wanted == Events.class
+                        ? beans.getBean(LogClient.class).events(events)
+                        : beans.getBean(Messaging.class).outbox(events);
             }
         }
         return others.getSuggestedValue(place);

@@ -27,17 +27,27 @@ final class HealthSettings {
 
         boolean selectsIndicator() {
             boolean includesAll = include.contains("*") || include.isEmpty() && !exclude.isEmpty();
-            return (includesAll || include.contains(INDICATOR)) && !exclude.contains(INDICATOR) && !exclude.contains("*");
+            return (includesAll || include.contains(INDICATOR))
+                    && !exclude.contains(INDICATOR)
+                    && !exclude.contains("*");
         }
     }
 
     HealthSettings(Environment environment) {
         Binder binder = Binder.get(environment);
-        Collection<Group> groups = binder.bind("management.endpoint.health.group", Bindable.mapOf(String.class, Group.class)).orElse(Map.of()).values();
+        Collection<Group> groups = binder.bind(
+                        "management.endpoint.health.group", Bindable.mapOf(String.class, Group.class))
+                .orElse(Map.of())
+                .values();
         boolean isIncluded = groups.stream().anyMatch(group -> group.include().contains(INDICATOR));
-        isNamedByGroup = isIncluded || groups.stream().anyMatch(group -> group.exclude().contains(INDICATOR));
-        isEnabled = binder.bind("management.health.replicated-log.enabled", Boolean.class).orElse(isIncluded || binder.bind("management.health.defaults.enabled", Boolean.class).orElse(true));
-        failsOnProblem = groups.stream().anyMatch(Group::selectsIndicator) || binder.bind("replicatedlog.health.readiness", Boolean.class).orElse(false);
+        isNamedByGroup =
+                isIncluded || groups.stream().anyMatch(group -> group.exclude().contains(INDICATOR));
+        isEnabled = binder.bind("management.health.replicated-log.enabled", Boolean.class)
+                .orElse(isIncluded
+                        || binder.bind("management.health.defaults.enabled", Boolean.class)
+                                .orElse(true));
+        failsOnProblem = groups.stream().anyMatch(Group::selectsIndicator)
+                || binder.bind("replicatedlog.health.readiness", Boolean.class).orElse(false);
     }
 
     Map<String, String> details(LogLifecycle lifecycle) {

@@ -55,11 +55,18 @@ final class LazyListeners {
 
     void create() {
         for (String name : beans.getBeanDefinitionNames()) {
-            if (!beans.containsSingleton(name) && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition bean && bean.isSingleton() && !bean.isAbstract() && mayHideListener(name, bean)) {
+            if (!beans.containsSingleton(name)
+                    && beans.getMergedBeanDefinition(name) instanceof RootBeanDefinition bean
+                    && bean.isSingleton()
+                    && !bean.isAbstract()
+                    && mayHideListener(name, bean)) {
                 try {
                     beans.getBean(name);
                 } catch (BeansException e) { // it may have no listener, and never be used
-                    LOG.log(Level.WARNING, "Cannot create the lazy bean " + name + ". If it has a @LogListener, that will not run", e);
+                    LOG.log(
+                            Level.WARNING,
+                            "Cannot create the lazy bean " + name + ". If it has a @LogListener, that will not run",
+                            e);
                 }
             }
         }
@@ -72,14 +79,21 @@ final class LazyListeners {
             return false;
         }
         Class<?> origin = factory == null ? declared : factory.getDeclaringClass();
-        if (factory != null && (isOfPlatform(origin.getName()) || origin.getName().startsWith(LogAutoConfiguration.class.getName()))) {
+        if (factory != null
+                && (isOfPlatform(origin.getName())
+                        || origin.getName().startsWith(LogAutoConfiguration.class.getName()))) {
             return false;
         }
         return Stream.concat(
-                        AutoConfigurationPackages.has(beans) ? AutoConfigurationPackages.get(beans).stream() : Stream.empty(),
-                        Stream.of(origin, declared).filter(type -> !isOfPlatform(type.getName())).map(Class::getPackageName))
+                        AutoConfigurationPackages.has(beans)
+                                ? AutoConfigurationPackages.get(beans).stream()
+                                : Stream.empty(),
+                        Stream.of(origin, declared)
+                                .filter(type -> !isOfPlatform(type.getName()))
+                                .map(Class::getPackageName))
                 .flatMap(root -> listenersByPackage.computeIfAbsent(root, this::listenersIn).stream())
-                .anyMatch(listener -> declared.isAssignableFrom(listener) && beans.getBeanNamesForType(listener, true, false).length == 0);
+                .anyMatch(listener -> declared.isAssignableFrom(listener)
+                        && beans.getBeanNamesForType(listener, true, false).length == 0);
     }
 
     private static boolean isOfPlatform(String className) {
@@ -92,7 +106,8 @@ final class LazyListeners {
         String folders = root.isEmpty() ? "" : root.replace('.', '/') + "/**/";
         List<Class<?>> found = new ArrayList<>();
         try {
-            for (Resource file : new PathMatchingResourcePatternResolver(loader).getResources("classpath*:" + folders + "*.class")) {
+            for (Resource file :
+                    new PathMatchingResourcePatternResolver(loader).getResources("classpath*:" + folders + "*.class")) {
                 MetadataReader type = readers.getMetadataReader(file);
                 String name = type.getClassMetadata().getClassName();
                 if (HAS_LISTENER.match(type, readers) && ClassUtils.isPresent(name, loader)) {
@@ -100,7 +115,10 @@ final class LazyListeners {
                 }
             }
         } catch (IOException e) {
-            LOG.log(Level.WARNING, "Cannot search " + root + " for listeners. Declare each lazy bean with a @LogListener by its class", e);
+            LOG.log(
+                    Level.WARNING,
+                    "Cannot search " + root + " for listeners. Declare each lazy bean with a @LogListener by its class",
+                    e);
         }
         return found;
     }

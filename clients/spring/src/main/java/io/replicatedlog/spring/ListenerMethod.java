@@ -125,7 +125,9 @@ final class ListenerMethod {
         this.tracing = messaging.tracing();
         this.inbox = mark.inbox() && isEnabled ? Optional.of(messaging.inboxOf(name, method, type)) : Optional.empty();
         if (!mark.inbox() && ClassUtils.isPresent("org.springframework.transaction.TransactionManager", loader)) {
-            DeclaredTransaction.of(beans, method, type).map(DeclaredTransaction::committingExceptions).ifPresent(this::warnOfCommitAfter);
+            DeclaredTransaction.of(beans, method, type)
+                    .map(DeclaredTransaction::committingExceptions)
+                    .ifPresent(this::warnOfCommitAfter);
         }
         this.configured = ConsumerSettings.options(all.group(name));
         this.consumer = consumerOf(ResolvableType.forMethodParameter(method, 0, type), all.group(name));
@@ -141,7 +143,8 @@ final class ListenerMethod {
 
     private void warnOfCommitAfter(List<String> exceptions) {
         if (!exceptions.isEmpty()) {
-            LOG.warning(nameOf(declared) + " declares " + String.join(", ", exceptions) + ", after which Spring commits the partial work, and the entry is retried."
+            LOG.warning(nameOf(declared) + " declares " + String.join(", ", exceptions)
+                    + ", after which Spring commits the partial work, and the entry is retried."
                     + " Use inbox = true, or @Transactional(rollbackFor = Exception.class)");
         }
     }
@@ -149,7 +152,10 @@ final class ListenerMethod {
     private Function<ConsumerOptions, LogConsumer> consumerOf(ResolvableType parameter, ServiceSettings settings) {
         Class<?> type = parameter.toClass();
         boolean isWhole = type == DeliveredEvent.class || type == Delivery.class;
-        require(!settings.isOn("erasures", false) || isWhole, () -> "With " + settings.nameOf("erasures") + ", its parameter must be a DeliveredEvent or a Delivery, because an erasure is not an event");
+        require(
+                !settings.isOn("erasures", false) || isWhole,
+                () -> "With " + settings.nameOf("erasures")
+                        + ", its parameter must be a DeliveredEvent or a Delivery, because an erasure is not an event");
         if (type == Delivery.class || type == String.class) {
             return options -> consumeEntries(options, entry -> call(isWhole ? entry : entry.message()));
         }
@@ -159,11 +165,19 @@ final class ListenerMethod {
     }
 
     private LogConsumer consumeEntries(ConsumerOptions options, EntryHandler handler) {
-        return inbox.isPresent() ? inbox.get().consume(name, streams, options, handler) : log.consume(name, streams, options, entry -> tracing.inSpan(name, entry, handler));
+        return inbox.isPresent()
+                ? inbox.get().consume(name, streams, options, handler)
+                : log.consume(name, streams, options, entry -> tracing.inSpan(name, entry, handler));
     }
 
     private <E> LogConsumer consumeEvents(Events<E> events, ConsumerOptions options, EventHandler<E> handler) {
-        return inbox.isPresent() ? inbox.get().consume(name, streams, events, options, handler) : events.consume(name, streams, options, event -> tracing.inSpan(name, event.delivery(), any -> handler.handle(event)));
+        return inbox.isPresent()
+                ? inbox.get().consume(name, streams, events, options, handler)
+                : events.consume(
+                        name,
+                        streams,
+                        options,
+                        event -> tracing.inSpan(name, event.delivery(), any -> handler.handle(event)));
     }
 
     /** @return empty if a setting switches this listener off */

@@ -56,8 +56,14 @@ public class LogAutoConfiguration {
 
     @Bean
     @Lazy(false)
-    LogLifecycle replicatedLogLifecycle(ServiceSettings settings, ConfigurableListableBeanFactory beans, Messaging messaging, Environment environment) {
-        Duration shutdownTimeout = Binder.get(environment).bindOrCreate("spring.lifecycle", LifecycleProperties.class).getTimeoutPerShutdownPhase();
+    LogLifecycle replicatedLogLifecycle(
+            ServiceSettings settings,
+            ConfigurableListableBeanFactory beans,
+            Messaging messaging,
+            Environment environment) {
+        Duration shutdownTimeout = Binder.get(environment)
+                .bindOrCreate("spring.lifecycle", LifecycleProperties.class)
+                .getTimeoutPerShutdownPhase();
         return new LogLifecycle(settings, beans, messaging, shutdownTimeout);
     }
 
@@ -98,7 +104,8 @@ public class LogAutoConfiguration {
     static class HealthOfBoot3 {
         @Bean
         @ConditionalOnMissingBean(name = "replicatedLogHealthIndicator")
-        org.springframework.boot.actuate.health.HealthIndicator replicatedLogHealthIndicator(LogLifecycle lifecycle, Environment environment) {
+        org.springframework.boot.actuate.health.HealthIndicator replicatedLogHealthIndicator(
+                LogLifecycle lifecycle, Environment environment) {
             HealthSettings health = new HealthSettings(environment);
             return () -> {
                 Map<String, String> problems = health.details(lifecycle);

@@ -37,7 +37,11 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
 
     private record Running(LogClient log, ServiceJobs jobs) {}
 
-    LogLifecycle(ServiceSettings settings, ConfigurableListableBeanFactory beans, Messaging messaging, Duration shutdownTimeout) {
+    LogLifecycle(
+            ServiceSettings settings,
+            ConfigurableListableBeanFactory beans,
+            Messaging messaging,
+            Duration shutdownTimeout) {
         this.settings = settings;
         this.beans = beans;
         this.messaging = messaging;
@@ -114,7 +118,8 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
     /** Also ends the consumers that the application has started itself. The event of a child context arrives here too. */
     @Override
     public void onApplicationEvent(ApplicationEvent event) {
-        if (event instanceof ContextClosedEvent closed && beans.equals(closed.getApplicationContext().getAutowireCapableBeanFactory())) {
+        if (event instanceof ContextClosedEvent closed
+                && beans.equals(closed.getApplicationContext().getAutowireCapableBeanFactory())) {
             running.ifPresent(parts -> parts.log().closeConsumers());
         } else if (event instanceof ApplicationReadyEvent && isRunning()) {
             warnOfUnusedSettings();

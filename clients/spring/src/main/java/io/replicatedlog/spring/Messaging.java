@@ -42,9 +42,10 @@ final class Messaging {
     Inbox inboxOf(String consumer, Method listener, Class<?> type) {
         AtomicReference<SpringTransactions> chosen = new AtomicReference<>();
         Inbox inbox = on(name -> {
-            chosen.set(transactions(name));
-            return chosen.get();
-        }).inboxOf(consumer);
+                    chosen.set(transactions(name));
+                    return chosen.get();
+                })
+                .inboxOf(consumer);
         DeclaredTransaction.of(beans, listener, type).ifPresent(declared -> declared.requireJoins(chosen.get()));
         return inbox;
     }
@@ -69,13 +70,15 @@ final class Messaging {
             return name.isEmpty() ? beans.getBean(DataSource.class) : beans.getBean(name, DataSource.class);
         } catch (BeansException e) {
             // With this cause, Spring Boot would print only its own analysis, without the name of the setting.
-            throw new IllegalArgumentException("Expected the name of a DataSource: " + e.getMessage() + ". Set spring.datasource.url, or name a DataSource bean");
+            throw new IllegalArgumentException("Expected the name of a DataSource: " + e.getMessage()
+                    + ". Set spring.datasource.url, or name a DataSource bean");
         }
     }
 
     private MessagingSettings on(Function<String, Transactions> transactions) {
         if (!ClassUtils.isPresent("org.springframework.jdbc.datasource.DataSourceUtils", beans.getBeanClassLoader())) {
-            throw new IllegalArgumentException("An inbox or Outbox needs spring-jdbc. Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
+            throw new IllegalArgumentException(
+                    "An inbox or Outbox needs spring-jdbc. Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
         }
         return new MessagingSettings(settings, beans.getBean(LogClient.class), transactions, tracing());
     }

@@ -24,23 +24,34 @@ final class MicrometerTracing implements Tracing {
 
     @Override
     public Optional<String> traceparent() {
-        return Optional.ofNullable(tracer.currentSpan()).map(Span::context).filter(span -> StringUtils.hasText(span.traceId())).map(MicrometerTracing::format);
+        return Optional.ofNullable(tracer.currentSpan())
+                .map(Span::context)
+                .filter(span -> StringUtils.hasText(span.traceId()))
+                .map(MicrometerTracing::format);
     }
 
     private static String format(TraceContext span) {
         String padding = "0".repeat(Math.max(0, TRACE_ID_DIGITS - span.traceId().length())); // B3 allows 64 bits
-        return String.join("-", "00", padding + span.traceId(), span.spanId(), Boolean.TRUE.equals(span.sampled()) ? "01" : "00");
+        return String.join(
+                "-", "00", padding + span.traceId(), span.spanId(), Boolean.TRUE.equals(span.sampled()) ? "01" : "00");
     }
 
     private TraceContext parse(String traceparent) {
         String[] parts = traceparent.split("-");
-        return tracer.traceContextBuilder().traceId(parts[1]).spanId(parts[2]).sampled((Integer.parseInt(parts[3], 16) & 1) == 1).build();
+        return tracer.traceContextBuilder()
+                .traceId(parts[1])
+                .spanId(parts[2])
+                .sampled((Integer.parseInt(parts[3], 16) & 1) == 1)
+                .build();
     }
 
     @Override
     public void inSpan(String consumer, Delivery entry, EntryHandler handler) throws Exception {
         Span.Builder builder = tracer.spanBuilder();
-        Span span = Tracing.traceparentOf(entry).map(this::parse).map(builder::setParent).orElseGet(builder::setNoParent)
+        Span span = Tracing.traceparentOf(entry)
+                .map(this::parse)
+                .map(builder::setParent)
+                .orElseGet(builder::setNoParent)
                 .name("process " + consumer)
                 .kind(Span.Kind.CONSUMER)
                 .tag("messaging.system", "replicated-log")

@@ -25,8 +25,10 @@ import org.springframework.util.ReflectionUtils;
 
 /** Spring's transactions on one data source, with JDBC or JPA. Only this class needs spring-jdbc. Thread-safe. */
 final class SpringTransactions implements Transactions {
-    private static final TransactionDefinition NEW = new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-    private static final TransactionDefinition EXISTING = new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
+    private static final TransactionDefinition NEW =
+            new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    private static final TransactionDefinition EXISTING =
+            new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_MANDATORY);
 
     private final ConfigurableListableBeanFactory beans;
     private final DataSource pool;
@@ -52,15 +54,21 @@ final class SpringTransactions implements Transactions {
     /** The primary one comes first, and then that of JPA, whose transactions also cover JDBC. */
     private List<PlatformTransactionManager> managers() {
         if (managers.isEmpty()) {
-            PlatformTransactionManager primary = beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
-            managers = BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class).values().stream()
-                    .filter(this::isOfPool)
-                    .sorted(Comparator.comparing((PlatformTransactionManager manager) -> manager != primary).thenComparing(DataSourceTransactionManager.class::isInstance))
-                    .toList();
+            PlatformTransactionManager primary =
+                    beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
+            managers =
+                    BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class)
+                            .values()
+                            .stream()
+                            .filter(this::isOfPool)
+                            .sorted(Comparator.comparing((PlatformTransactionManager manager) -> manager != primary)
+                                    .thenComparing(DataSourceTransactionManager.class::isInstance))
+                            .toList();
         }
         if (managers.isEmpty()) {
-            throw new IllegalArgumentException("No transaction manager uses the DataSource of the inbox or outbox. Declare a JdbcTransactionManager or"
-                    + " JpaTransactionManager for it, or name another DataSource in replicatedlog.inbox.data-source or replicatedlog.outbox.data-source");
+            throw new IllegalArgumentException(
+                    "No transaction manager uses the DataSource of the inbox or outbox. Declare a JdbcTransactionManager or"
+                            + " JpaTransactionManager for it, or name another DataSource in replicatedlog.inbox.data-source or replicatedlog.outbox.data-source");
         }
         return managers;
     }
@@ -74,13 +82,15 @@ final class SpringTransactions implements Transactions {
     @Override
     public void run(Work work) throws Exception {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        Thread.currentThread().setContextClassLoader(beans.getBeanClassLoader()); // the commit runs application code too
+        Thread.currentThread()
+                .setContextClassLoader(beans.getBeanClassLoader()); // the commit runs application code too
         try {
             TransactionStatus transaction = manager().getTransaction(NEW);
             try {
                 work.run();
                 if (transaction.isRollbackOnly()) {
-                    throw new UnexpectedRollbackException("The handler returned although its transaction is marked rollback-only. Let exceptions of transactional methods propagate");
+                    throw new UnexpectedRollbackException(
+                            "The handler returned although its transaction is marked rollback-only. Let exceptions of transactional methods propagate");
                 }
             } catch (Exception | Error e) {
                 rollBack(manager(), transaction, e);
@@ -95,7 +105,8 @@ final class SpringTransactions implements Transactions {
     @Override
     public <T> T join(Statements<T> statements) throws SQLException {
         // An AFTER_COMMIT listener still sees the finished transaction, but no synchronization.
-        if (TransactionSynchronizationManager.isSynchronizationActive() && TransactionSynchronizationManager.hasResource(pool)) {
+        if (TransactionSynchronizationManager.isSynchronizationActive()
+                && TransactionSynchronizationManager.hasResource(pool)) {
             for (PlatformTransactionManager manager : managers()) {
                 Optional<TransactionStatus> transaction = currentOf(manager);
                 if (transaction.isPresent()) {
@@ -103,8 +114,9 @@ final class SpringTransactions implements Transactions {
                 }
             }
         }
-        throw new IllegalStateException("This thread has no transaction on the outbox's DataSource. Make the call in a @Transactional method with"
-                + " that DataSource's transaction manager, or in a @LogListener with inbox = true");
+        throw new IllegalStateException(
+                "This thread has no transaction on the outbox's DataSource. Make the call in a @Transactional method with"
+                        + " that DataSource's transaction manager, or in a @LogListener with inbox = true");
     }
 
     /** A bound connection proves nothing: JdbcTemplate also binds one during a transaction on another database. */
@@ -117,7 +129,8 @@ final class SpringTransactions implements Transactions {
     }
 
     /** A failure marks the transaction rollback-only, so that a caller who catches it sees the commit fail. */
-    private <T> T takePart(PlatformTransactionManager manager, TransactionStatus transaction, Statements<T> statements) throws SQLException {
+    private <T> T takePart(PlatformTransactionManager manager, TransactionStatus transaction, Statements<T> statements)
+            throws SQLException {
         Connection connection = DataSourceUtils.doGetConnection(pool);
         T result;
         try {

@@ -34,7 +34,9 @@ class EnvironmentSettingsTest {
                 "a", new MapPropertySource("single", Map.of(NODES, "a")),
                 "b,c", new MapPropertySource("list", Map.of(NODES + "[0]", "b", NODES + "[1]", "${missing:c}")),
                 "d", new MapPropertySource("relaxed", Map.of("replicated-log.client.nodes", "d")),
-                "e", new SystemEnvironmentPropertySource("test-systemEnvironment", Map.of("REPLICATEDLOG_CLIENT_NODES_0", "e")));
+                "e",
+                        new SystemEnvironmentPropertySource(
+                                "test-systemEnvironment", Map.of("REPLICATEDLOG_CLIENT_NODES_0", "e")));
         forms.forEach((expected, profile) -> forms.values().forEach(base -> {
             StandardEnvironment environment = new StandardEnvironment();
             environment.getPropertySources().addFirst(base);
@@ -47,16 +49,20 @@ class EnvironmentSettingsTest {
     void shouldDescribeEachSettingForIdes() throws IOException {
         Map<String, String> values = Map.of(NODES, "http://127.0.0.1:1", "replicatedlog.outbox.name", "shop");
         Set<String> read = new TreeSet<>();
-        ServiceSettings settings = ServiceSettings.of(name -> {
-            read.add(name);
-            return Optional.ofNullable(values.get(name));
-        }, List.of());
+        ServiceSettings settings = ServiceSettings.of(
+                name -> {
+                    read.add(name);
+                    return Optional.ofNullable(values.get(name));
+                },
+                List.of());
         DataSource pool = new DriverManagerDataSource();
         new ServiceJobs(settings, name -> pool);
         try (LogClient log = ClientSettings.builder(settings).build();
-                InputStream metadata = LogListener.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
+                InputStream metadata =
+                        LogListener.class.getResourceAsStream("/META-INF/spring-configuration-metadata.json")) {
             new MessagingSettings(settings, log, name -> new JdbcTransactions(pool), Tracing.NONE).inbox();
-            assertThat(new ObjectMapper().readTree(metadata).findValuesAsText("name")).containsAll(read);
+            assertThat(new ObjectMapper().readTree(metadata).findValuesAsText("name"))
+                    .containsAll(read);
         }
     }
 }

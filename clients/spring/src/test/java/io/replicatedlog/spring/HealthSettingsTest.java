@@ -29,11 +29,13 @@ class HealthSettingsTest {
         "replicatedlog.health.readiness=true, DOWN"
     })
     void shouldBeDownOnlyAfterAnOptIn(String setting, String status) {
-        application.withPropertyValues(setting, "replicatedlog.outbox.name=shop")
+        application
+                .withPropertyValues(setting, "replicatedlog.outbox.name=shop")
                 .withBean(DataSource.class, () -> new DriverManagerDataSource("jdbc:none:"))
                 .run(context -> {
                     HealthIndicator indicator = context.getBean(HealthIndicator.class);
-                    await().atMost(Duration.ofMinutes(1)).until(() -> indicator.health().getDetails().containsKey("outbox:shop"));
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(() -> indicator.health().getDetails().containsKey("outbox:shop"));
                     assertThat(indicator.health().getStatus()).hasToString(status);
                 });
     }
@@ -47,6 +49,9 @@ class HealthSettingsTest {
         "management.health.defaults.enabled=false management.endpoint.health.group.a.include=replicatedLog, 1"
     })
     void shouldObeyTheSwitches(String settings, int indicators) {
-        application.withPropertyValues(settings.split(" ")).run(context -> assertThat(context.getBeansOfType(HealthIndicator.class)).hasSize(indicators));
+        application
+                .withPropertyValues(settings.split(" "))
+                .run(context -> assertThat(context.getBeansOfType(HealthIndicator.class))
+                        .hasSize(indicators));
     }
 }

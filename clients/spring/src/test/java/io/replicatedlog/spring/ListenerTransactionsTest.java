@@ -108,7 +108,12 @@ class ListenerTransactionsTest {
     @ParameterizedTest
     @ValueSource(classes = {Separate.class, Nested.class, Isolated.class, Elsewhere.class, Qualified.class})
     void shouldRejectATransactionOtherThanTheInboxs(Class<?> listener) {
-        application.withBean(listener).run(context -> assertThat(context).getFailure().rootCause().hasMessageContainingAll("@Transactional", "inbox"));
+        application
+                .withBean(listener)
+                .run(context -> assertThat(context)
+                        .getFailure()
+                        .rootCause()
+                        .hasMessageContainingAll("@Transactional", "inbox"));
     }
 
     @ParameterizedTest
@@ -130,10 +135,12 @@ class ListenerTransactionsTest {
     @Test
     void shouldNameWhatTheInboxLacks() {
         Map.of(
-                "Add spring-boot-starter-jdbc", bare.withClassLoader(new FilteredClassLoader("org.springframework.jdbc")),
-                "Set spring.datasource.url", bare,
-                "Declare a JdbcTransactionManager", bare.withBean(DataSource.class, new Databases()::pool))
-            .forEach((remedy, lacking) -> lacking.withBean(Joining.class).run(context -> assertThat(context).getFailure().hasStackTraceContaining(remedy)));
+                        "Add spring-boot-starter-jdbc",
+                                bare.withClassLoader(new FilteredClassLoader("org.springframework.jdbc")),
+                        "Set spring.datasource.url", bare,
+                        "Declare a JdbcTransactionManager", bare.withBean(DataSource.class, new Databases()::pool))
+                .forEach((remedy, lacking) -> lacking.withBean(Joining.class)
+                        .run(context -> assertThat(context).getFailure().hasStackTraceContaining(remedy)));
     }
 
     @Import(DatabaseInitializationDependencyConfigurer.class)
@@ -146,13 +153,18 @@ class ListenerTransactionsTest {
 
     @Test
     void shouldRunLazyMigrationsAtStartup() {
-        application.withUserConfiguration(Migrations.class)
-                .withInitializer(context -> context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
-                .run(context -> assertThat(context.getBeanFactory().getSingletonNames()).contains("migration"));
+        application
+                .withUserConfiguration(Migrations.class)
+                .withInitializer(context ->
+                        context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                .run(context ->
+                        assertThat(context.getBeanFactory().getSingletonNames()).contains("migration"));
     }
 
     @Test
     void shouldNeedNoDatabaseForADisabledListener() {
-        bare.withBean(Joining.class).withPropertyValues("replicatedlog.consumer.a.enabled=false", "replicatedlog.consumer.a.id-field=key").run(context -> assertThat(context).hasNotFailed());
+        bare.withBean(Joining.class)
+                .withPropertyValues("replicatedlog.consumer.a.enabled=false", "replicatedlog.consumer.a.id-field=key")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 }

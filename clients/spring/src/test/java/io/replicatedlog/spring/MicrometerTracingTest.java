@@ -25,7 +25,8 @@ class MicrometerTracingTest {
     @ValueSource(strings = {"-00", "-01"})
     void shouldContinueATraceWithBrave(String flags) throws Exception {
         try (brave.Tracing spans = brave.Tracing.newBuilder().build()) {
-            assertContinues(new BraveTracer(spans.tracer(), new BraveCurrentTraceContext(spans.currentTraceContext())), flags);
+            assertContinues(
+                    new BraveTracer(spans.tracer(), new BraveCurrentTraceContext(spans.currentTraceContext())), flags);
         }
     }
 
@@ -41,7 +42,10 @@ class MicrometerTracingTest {
         Tracing tracing = new MicrometerTracing(tracer);
         List<String> seen = new ArrayList<>();
         for (String message : List.of("{\"traceparent\":\"" + TRACE + PARENT + flags + "\"}", "plain text")) {
-            tracing.inSpan("billing", entry(message), any -> seen.add(tracing.traceparent().orElseThrow()));
+            tracing.inSpan(
+                    "billing",
+                    entry(message),
+                    any -> seen.add(tracing.traceparent().orElseThrow()));
         }
         assertThat(seen.get(0)).startsWith(TRACE).endsWith(flags).doesNotContain(PARENT);
         assertThat(seen.get(1)).matches("00-\\p{XDigit}{32}-\\p{XDigit}{16}-01").doesNotStartWith(TRACE);
@@ -50,6 +54,9 @@ class MicrometerTracingTest {
 
     private static Delivery entry(String message) {
         Map<String, Object> fields = Map.of("message", message, "stream", "order-1", "offset", 7L);
-        return (Delivery) Proxy.newProxyInstance(Delivery.class.getClassLoader(), new Class<?>[] {Delivery.class}, (proxy, method, arguments) -> fields.get(method.getName()));
+        return (Delivery) Proxy.newProxyInstance(
+                Delivery.class.getClassLoader(),
+                new Class<?>[] {Delivery.class},
+                (proxy, method, arguments) -> fields.get(method.getName()));
     }
 }

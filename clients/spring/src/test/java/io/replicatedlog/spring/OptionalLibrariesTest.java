@@ -29,7 +29,10 @@ class OptionalLibrariesTest {
         @Override
         public Set<String> call() {
             try (var context = new AnnotationConfigApplicationContext()) {
-                context.getEnvironment().getPropertySources().addFirst(new MapPropertySource("test", Map.of("replicatedlog.client.nodes", "http://127.0.0.1:1")));
+                context.getEnvironment()
+                        .getPropertySources()
+                        .addFirst(new MapPropertySource(
+                                "test", Map.of("replicatedlog.client.nodes", "http://127.0.0.1:1")));
                 context.register(Application.class, Starter.class);
                 context.refresh();
                 return context.getBean(LogClient.class).failedEntries().keySet();
@@ -52,8 +55,11 @@ class OptionalLibrariesTest {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
         try (var loader = new URLClassLoader(kept.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
             Thread.currentThread().setContextClassLoader(loader);
-            assertThat(ClassUtils.isPresent(JdbcTemplate.class.getName(), loader)).isFalse();
-            var application = (Callable<?>) loader.loadClass(Application.class.getName()).getConstructor().newInstance();
+            assertThat(ClassUtils.isPresent(JdbcTemplate.class.getName(), loader))
+                    .isFalse();
+            var application = (Callable<?>) loader.loadClass(Application.class.getName())
+                    .getConstructor()
+                    .newInstance();
             assertThat(application.call()).isEqualTo(Set.of("notes"));
         } finally {
             Thread.currentThread().setContextClassLoader(before);

@@ -27,10 +27,12 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 class SpringTransactionsTest {
-    private final DataSource pool = new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
+    private final DataSource pool =
+            new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1");
     private final JdbcTemplate sql = new JdbcTemplate(pool);
     private final TransactionTemplate own = new TransactionTemplate(new DataSourceTransactionManager(pool));
-    private final TransactionTemplate other = new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+    private final TransactionTemplate other =
+            new TransactionTemplate(new DataSourceTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
     private final Transactions transactions = new SpringTransactions(beans, new TransactionAwareDataSourceProxy(pool));
 
@@ -52,10 +54,11 @@ class SpringTransactionsTest {
     void shouldCommitOnlyWorkThatReturns() throws Exception {
         IOException failure = new IOException();
         assertThatThrownBy(() -> transactions.run(() -> {
-            insert();
-            sql.update("INSERT INTO bills VALUES (2)");
-            throw failure;
-        })).isSameAs(failure);
+                    insert();
+                    sql.update("INSERT INTO bills VALUES (2)");
+                    throw failure;
+                }))
+                .isSameAs(failure);
         assertThat(bills()).isEmpty();
 
         transactions.run(this::insert);
@@ -65,16 +68,19 @@ class SpringTransactionsTest {
     @Test
     void shouldFailARollbackOnlyTransaction() {
         assertThatThrownBy(() -> transactions.run(() -> {
-            insert();
-            own.executeWithoutResult(TransactionStatus::setRollbackOnly);
-        })).isInstanceOf(UnexpectedRollbackException.class);
+                    insert();
+                    own.executeWithoutResult(TransactionStatus::setRollbackOnly);
+                }))
+                .isInstanceOf(UnexpectedRollbackException.class);
         assertThat(bills()).isEmpty();
     }
 
     @Test
     void shouldFailTheCommitOfACallerWhoCatchesAFailedStatement() {
         sql.update("INSERT INTO bills VALUES (1)");
-        assertThatThrownBy(() -> own.executeWithoutResult(any -> assertThatThrownBy(this::insert).isInstanceOf(SQLException.class))).isInstanceOf(UnexpectedRollbackException.class);
+        assertThatThrownBy(() -> own.executeWithoutResult(
+                        any -> assertThatThrownBy(this::insert).isInstanceOf(SQLException.class)))
+                .isInstanceOf(UnexpectedRollbackException.class);
     }
 
     @Test
@@ -88,19 +94,22 @@ class SpringTransactionsTest {
     @Test
     void shouldNotJoinAFinishedTransaction() throws Exception {
         List<Integer> rejectedAt = new ArrayList<>();
-        transactions.run(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
-            @Override
-            public void afterCompletion(int status) {
-                assertCannotJoin();
-                rejectedAt.add(status);
-            }
-        }));
+        transactions.run(
+                () -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                    @Override
+                    public void afterCompletion(int status) {
+                        assertCannotJoin();
+                        rejectedAt.add(status);
+                    }
+                }));
         assertThat(rejectedAt).containsExactly(TransactionSynchronization.STATUS_COMMITTED);
     }
 
     private void assertCannotJoin() {
         assertThat(bills()).isEmpty(); // binds a connection to the thread
-        assertThatThrownBy(this::insert).isInstanceOf(IllegalStateException.class).hasMessageContaining("@Transactional");
+        assertThatThrownBy(this::insert)
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContaining("@Transactional");
     }
 
     private void insert() throws SQLException {

@@ -197,7 +197,10 @@ class StartTest {
 
     @Test
     void shouldAcceptTheSettingsOfADisabledListenerThatIsAbsent() {
-        application.withPropertyValues("replicatedlog.consumer.absent.enabled=false", "replicatedlog.consumer.absent.attempts=3").run(context -> assertThat(context).hasNotFailed());
+        application
+                .withPropertyValues(
+                        "replicatedlog.consumer.absent.enabled=false", "replicatedlog.consumer.absent.attempts=3")
+                .run(context -> assertThat(context).hasNotFailed());
     }
 
     interface Notes {}

@@ -25,8 +25,12 @@ public class OwnClient {
 
     void start(@Observes Startup event, LogClient log, Tracing tracing) {
         log.stream("bare").append("one");
-        log.consume("bare", "bare", new ConsumerOptions(), entry -> tracing.inSpan("bare", entry, any -> {
-            throw new HandlerUnavailableException("the printer is off");
-        }));
+        log.consume(
+                "bare",
+                "bare",
+                new ConsumerOptions(),
+                entry -> tracing.inSpan("bare", entry, any -> {
+                    throw new HandlerUnavailableException("the printer is off");
+                }));
     }
 }

@@ -42,7 +42,8 @@ final class InboxRounds {
 
     /** @param arguments the URLs of the log and the database, and the number of recorded events */
     public static void main(String[] arguments) throws Exception {
-        try (LogClient log = LogClient.of(arguments[0]); HikariDataSource pool = new HikariDataSource()) {
+        try (LogClient log = LogClient.of(arguments[0]);
+                HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(arguments[1]);
             pool.setUsername("app");
             pool.setPassword(Postgres.PASSWORD);
@@ -52,7 +53,8 @@ final class InboxRounds {
     }
 
     private void run(int recorded) throws Exception {
-        sql("CREATE TABLE bills (id integer, cents bigint); CREATE TABLE handled (id text PRIMARY KEY);" + new Schema("inbox", "inbox").script());
+        sql("CREATE TABLE bills (id integer, cents bigint); CREATE TABLE handled (id text PRIMARY KEY);"
+                + new Schema("inbox", "inbox").script());
         compare("warm-up", 16, 3);
         compare("new tables", 1, ROUNDS);
         compare("new tables", 16, ROUNDS);
@@ -63,7 +65,8 @@ final class InboxRounds {
                 SELECT (lpad(to_hex(n), 12, '0') || '80008000000000000000')::uuid, 0, n, false, 'billing' FROM generate_series(1, %d) n""".formatted(recorded));
         sql("VACUUM ANALYZE inbox");
         sql("CHECKPOINT");
-        System.out.println("inbox, bytes per event: " + sql("SELECT pg_total_relation_size('inbox') / " + recorded).get(0));
+        System.out.println("inbox, bytes per event: "
+                + sql("SELECT pg_total_relation_size('inbox') / " + recorded).get(0));
         compare(recorded + " recorded", 1, ROUNDS);
         compare(recorded + " recorded", 16, ROUNDS);
     }
@@ -78,15 +81,23 @@ final class InboxRounds {
             rates[2][i] = rates[0][i] / rates[1][i];
         }
         Stream.of(rates).forEach(Arrays::sort);
-        System.out.printf("inbox, %s, parallel %d: %.0f events/s, by hand %.0f; ratio %.2f (%.2f to %.2f)%n",
-                title, parallel, rates[0][rounds / 2], rates[1][rounds / 2], rates[2][rounds / 2], rates[2][0], rates[2][rounds - 1]);
+        System.out.printf(
+                "inbox, %s, parallel %d: %.0f events/s, by hand %.0f; ratio %.2f (%.2f to %.2f)%n",
+                title,
+                parallel,
+                rates[0][rounds / 2],
+                rates[1][rounds / 2],
+                rates[2][rounds / 2],
+                rates[2][0],
+                rates[2][rounds - 1]);
     }
 
     private void fill() {
         Events<Paid> events = log.events(Paid.class);
         AtomicAppend batch = new AtomicAppend();
         for (int i = 1; i <= EVENTS; i++) {
-            UUID id = new UUID(System.currentTimeMillis() << 16 | 0x8000, UUID.randomUUID().getLeastSignificantBits());
+            UUID id = new UUID(
+                    System.currentTimeMillis() << 16 | 0x8000, UUID.randomUUID().getLeastSignificantBits());
             batch = batch.add("order-" + i % STREAMS, events.toMessage(new Paid(id.toString(), i, 1_200)));
             if (i % 50 == 0) {
                 log.appendAll(batch).toCompletableFuture().join();
@@ -121,7 +132,8 @@ final class InboxRounds {
 
     private void byHand(Paid paid) throws SQLException {
         try (Connection connection = pool.getConnection();
-                PreparedStatement mark = connection.prepareStatement("INSERT INTO handled VALUES (?) ON CONFLICT DO NOTHING")) {
+                PreparedStatement mark =
+                        connection.prepareStatement("INSERT INTO handled VALUES (?) ON CONFLICT DO NOTHING")) {
             connection.setAutoCommit(false);
             mark.setString(1, paid.eventId());
             if (mark.executeUpdate() == 1) {

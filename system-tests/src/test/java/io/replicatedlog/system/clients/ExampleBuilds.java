@@ -21,7 +21,8 @@ final class ExampleBuilds {
     private final ReleaseRepository repository;
 
     ExampleBuilds(Path temporary) throws IOException {
-        folder = Path.of(System.getProperty("services.builds", temporary.toString())).toAbsolutePath();
+        folder = Path.of(System.getProperty("services.builds", temporary.toString()))
+                .toAbsolutePath();
         repository = new ReleaseRepository(temporary, Path.of("docs/develop/java-frameworks.md"));
     }
 
@@ -42,8 +43,8 @@ final class ExampleBuilds {
             addFaults(project, service.name);
         }
         Path log = ExampleService.LOGS.resolve("build-" + label + ".log");
-        Program maven = repository.maven(
-                Stream.concat(Stream.of("verify", "-l", log.toString()), Stream.of(options)).toArray(String[]::new));
+        Program maven = repository.maven(Stream.concat(Stream.of("verify", "-l", log.toString()), Stream.of(options))
+                .toArray(String[]::new));
         try {
             service.onNewDatabase(maven).in(project).output();
         } catch (AssertionError e) {
@@ -67,7 +68,8 @@ final class ExampleBuilds {
     private static void addFaults(Path project, String name) throws IOException {
         Path sources = project.resolve("src/main/java");
         Program.copy("faults", sources);
-        Path handler = sources.resolve(name + "/" + Character.toUpperCase(name.charAt(0)) + name.substring(1) + ".java");
+        Path handler =
+                sources.resolve(name + "/" + Character.toUpperCase(name.charAt(0)) + name.substring(1) + ".java");
         edit(handler, " due\\)", "$0 throws java.io.IOException, InterruptedException");
         edit(handler, "outbox\\.append.*;", "$0 faults.Faults.afterWrites(due.order());");
     }

@@ -74,7 +74,8 @@ class JavaServicesIT {
 
     @AfterEach
     void stop() {
-        Closing.all(Stream.<AutoCloseable>concat(services.stream(), Stream.ofNullable(cluster)).toList());
+        Closing.all(Stream.<AutoCloseable>concat(services.stream(), Stream.ofNullable(cluster))
+                .toList());
     }
 
     @Test
@@ -117,7 +118,9 @@ class JavaServicesIT {
     }
 
     private void phase(String name) throws IOException {
-        System.out.printf("JavaServicesIT at %d s, %d orders: %s%n", TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNs), placed.size(), name);
+        System.out.printf(
+                "JavaServicesIT at %d s, %d orders: %s%n",
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - beganNs), placed.size(), name);
         for (ExampleService service : services) {
             service.saveLogs();
         }
@@ -256,14 +259,19 @@ class JavaServicesIT {
         awaitEvents(3 * placed.size());
         cluster.members.forEach(member -> member.node().kill());
         cluster.members.forEach(member -> member.node().moveDataAway());
-        cluster.command("restore " + backup + " " + cluster.members.get(0).node().data()).output();
+        cluster.command("restore " + backup + " "
+                        + cluster.members.get(0).node().data())
+                .output();
         cluster.start();
         place();
         awaitRows(shipping);
 
         phase("rebuild the mirror");
         awaitHealth(orders, "--rebuild");
-        cluster.command("mirror history order-* --rebuild --once --database " + orders.db.url(), "log-reader:order-*", "log-consumer:history")
+        cluster.command(
+                        "mirror history order-* --rebuild --once --database " + orders.db.url(),
+                        "log-reader:order-*",
+                        "log-consumer:history")
                 .with("PGPASSWORD", Postgres.PASSWORD)
                 .output();
         awaitEvents(3 * placed.size());
@@ -277,14 +285,18 @@ class JavaServicesIT {
         awaitEvents(3 * placed.size());
         billing.db.restore(dump);
         awaitEvents(3 * placed.size() + BATCH);
-        patiently().untilAsserted(() -> assertThat(billing.db.one("SELECT unsent, lost FROM outbox_status")).isEqualTo("0|" + BATCH));
+        patiently()
+                .untilAsserted(() -> assertThat(billing.db.one("SELECT unsent, lost FROM outbox_status"))
+                        .isEqualTo("0|" + BATCH));
         billing.db.sql("DELETE FROM outbox_lost");
     }
 
     /** Holds only until a restore, after which each outbox resends on its own. */
     private void assertEventsInOrder() {
         awaitEvents(3 * placed.size());
-        assertThat(orders.db.sql("SELECT DISTINCT string_agg(data ->> 'type' || ' by ' || writer, ', ' ORDER BY log_offset) FROM history GROUP BY stream"))
+        assertThat(
+                        orders.db.sql(
+                                "SELECT DISTINCT string_agg(data ->> 'type' || ' by ' || writer, ', ' ORDER BY log_offset) FROM history GROUP BY stream"))
                 .containsExactly("placed by orders, billed by billing, shipped by shipping");
     }
 
@@ -298,7 +310,10 @@ class JavaServicesIT {
         assertThat(orders.db.sql("""
                 SELECT data ->> 'type', writer, count(DISTINCT stream), count(DISTINCT data ->> 'eventId'), count(*)
                 FROM history GROUP BY 1, 2"""))
-                .containsExactlyInAnyOrder("placed|orders|2000|2000|2000", "billed|billing|2000|2000|2100", "shipped|shipping|2000|2000|2000");
+                .containsExactlyInAnyOrder(
+                        "placed|orders|2000|2000|2000",
+                        "billed|billing|2000|2000|2100",
+                        "shipped|shipping|2000|2000|2000");
         var log = cluster.awaitPrimary().admin();
         for (ExampleService service : services) {
             assertThat(service.rows()).as(service.name).hasSize(ORDERS);
@@ -324,10 +339,13 @@ class JavaServicesIT {
     }
 
     private void assertMetrics() {
-        patiently().untilAsserted(() -> assertThat(shipping.call("GET", "/actuator/metrics/replicatedlog.listener?tag=name:shipping"))
-                .startsWith("200")
-                .contains("none"));
-        assertThat(shipping.call("GET", "/actuator/metrics/replicatedlog.listener.failed")).contains("\"value\":0.0");
+        patiently()
+                .untilAsserted(() -> assertThat(
+                                shipping.call("GET", "/actuator/metrics/replicatedlog.listener?tag=name:shipping"))
+                        .startsWith("200")
+                        .contains("none"));
+        assertThat(shipping.call("GET", "/actuator/metrics/replicatedlog.listener.failed"))
+                .contains("\"value\":0.0");
     }
 
     private void stopAndReleaseTheNames(List<ExampleService> running, String... names) throws IOException {
@@ -370,9 +388,10 @@ class JavaServicesIT {
 
     private void awaitEvents(int count) {
         services.forEach(this::awaitRows);
-        patiently().untilAsserted(() -> assertThat(orders.db.one("SELECT count(*) FROM history"))
-                .as("events in the mirror")
-                .isEqualTo("" + count));
+        patiently()
+                .untilAsserted(() -> assertThat(orders.db.one("SELECT count(*) FROM history"))
+                        .as("events in the mirror")
+                        .isEqualTo("" + count));
     }
 
     private static void awaitHealth(ExampleService service, String text) {

@@ -1,15 +1,19 @@
 package io.replicatedlog.system.postgres;
 
-import io.replicatedlog.postgres.messaging.Inbox;
-import io.replicatedlog.postgres.messaging.Transactions;
-import javax.sql.DataSource;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
+import static io.replicatedlog.system.postgres.JdbcService.QUICK;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.LogConsumer;
-import io.replicatedlog.postgres.messaging.JdbcTransactions;
+import io.replicatedlog.postgres.messaging.Inbox;
 import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.postgres.messaging.Tracing;
+import io.replicatedlog.postgres.messaging.Transactions;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Program;
@@ -24,14 +28,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import static io.replicatedlog.system.fixture.DatabaseCommands.post;
-import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
-import static io.replicatedlog.system.postgres.JdbcService.QUICK;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 /** The inbox and the typed outbox with plain JDBC. {@code JavaServicesIT} adds the frameworks, and kills real processes. */
 class InboxIT extends BesideDatabase {
@@ -60,15 +60,25 @@ class InboxIT extends BesideDatabase {
                 JdbcService shipping = new JdbcService("shipping", postgres.newDatabase(), cluster)) {
             Outbox<Placed> placed = orders.startOutbox(Placed.class);
             Outbox<Billed> billed = billing.startOutbox(Billed.class);
-            billing.inbox.consume("billing", "order-*", billing.log.events(Placed.class).ignoring("billed"), QUICK.parallel(4), event -> {
-                billing.save("" + event.data().order());
-                billed.append(event.stream(), new Billed(event.data().order()));
-                if (event.data().order() % 50 == 7 && event.delivery().attempt() == 1) {
-                    throw new IOException("after both writes");
-                }
-            });
-            shipping.inbox.consume("shipping", "order-*", shipping.log.events(Billed.class).ignoring("placed"), QUICK,
-                    event -> shipping.save(event.data().order() + " " + Tracing.traceparentOf(event.delivery()).orElseThrow()));
+            billing.inbox.consume(
+                    "billing",
+                    "order-*",
+                    billing.log.events(Placed.class).ignoring("billed"),
+                    QUICK.parallel(4),
+                    event -> {
+                        billing.save("" + event.data().order());
+                        billed.append(event.stream(), new Billed(event.data().order()));
+                        if (event.data().order() % 50 == 7 && event.delivery().attempt() == 1) {
+                            throw new IOException("after both writes");
+                        }
+                    });
+            shipping.inbox.consume(
+                    "shipping",
+                    "order-*",
+                    shipping.log.events(Billed.class).ignoring("placed"),
+                    QUICK,
+                    event -> shipping.save(event.data().order() + " "
+                            + Tracing.traceparentOf(event.delivery()).orElseThrow()));
 
             place(orders, placed, 0);
             soon().until(() -> shipping.effects().size() >= 50);
@@ -78,25 +88,32 @@ class InboxIT extends BesideDatabase {
             db.restore(backup);
             place(orders, placed, 200);
 
-            List<String> all = IntStream.range(0, 300).mapToObj(Integer::toString).toList();
+            List<String> all =
+                    IntStream.range(0, 300).mapToObj(Integer::toString).toList();
             soon().untilAsserted(() -> assertThat(billing.effects()).containsExactlyInAnyOrderElementsOf(all));
             soon().until(() -> "0".equals(db.one("SELECT unsent FROM outbox_status")));
             awaitPosition("shipping", Long.parseLong(db.one("SELECT max(log_offset) FROM outbox")));
-            assertThat(shipping.effects()).containsExactlyInAnyOrderElementsOf(all.stream().map(order -> order + " " + TRACE).toList());
-            assertThat(DatabaseCommands.orders(log)).as("with the events that billing wrote twice").hasSizeGreaterThanOrEqualTo(700);
+            assertThat(shipping.effects())
+                    .containsExactlyInAnyOrderElementsOf(
+                            all.stream().map(order -> order + " " + TRACE).toList());
+            assertThat(DatabaseCommands.orders(log))
+                    .as("with the events that billing wrote twice")
+                    .hasSizeGreaterThanOrEqualTo(700);
         }
     }
 
     private static void place(JdbcService orders, Outbox<Placed> outbox, int first) throws Exception {
-        orders.transactions.run(() -> IntStream.range(first, first + 100).forEach(order -> outbox.append("order-" + order, new Placed(order, TRACE))));
+        orders.transactions.run(() -> IntStream.range(first, first + 100)
+                .forEach(order -> outbox.append("order-" + order, new Placed(order, TRACE))));
     }
 
     @Test
     void shouldEndTheOpenTransactionOfAPausedPredecessorEvenUnderAnotherRole() {
-        postgres.administer("CREATE ROLE biller ROLE app; ALTER ROLE app IN DATABASE " + db.name + " SET role = biller");
-db.sql("SET ROLE NONE; GRANT ALL ON effects, effects_n_seq TO biller; GRANT SELECT, INSERT ON inbox TO biller;"
- + " GRANT SELECT, INSERT, UPDATE ON inbox_state TO biller");
-CompletableFuture<Void> paused = new CompletableFuture<>();
+        postgres.administer(
+                "CREATE ROLE biller ROLE app; ALTER ROLE app IN DATABASE " + db.name + " SET role = biller");
+        db.sql("SET ROLE NONE; GRANT ALL ON effects, effects_n_seq TO biller; GRANT SELECT, INSERT ON inbox TO biller;"
+                + " GRANT SELECT, INSERT, UPDATE ON inbox_state TO biller");
+        CompletableFuture<Void> paused = new CompletableFuture<>();
         CompletableFuture<Void> resumed = new CompletableFuture<>();
         LogConsumer first = billing.inbox.consume("billing", "order-*", QUICK.closeTimeout(Duration.ZERO), entry -> {
             billing.save("by the paused one");
@@ -126,7 +143,9 @@ CompletableFuture<Void> paused = new CompletableFuture<>();
         billing.inbox.consume("billing", "order-*", new ConsumerOptions(), entry -> {
             billing.save(entry.message());
             if (entry.offset() == lost && loses.getAndSet(false)) {
-                Postgres.run(billing.transactions.connection(), "DELETE FROM effects WHERE text = 'b'; DELETE FROM inbox WHERE log_offset = " + lost);
+                Postgres.run(
+                        billing.transactions.connection(),
+                        "DELETE FROM effects WHERE text = 'b'; DELETE FROM inbox WHERE log_offset = " + lost);
             }
         });
 
@@ -134,40 +153,41 @@ CompletableFuture<Void> paused = new CompletableFuture<>();
     }
 
     @Test
-void shouldLetNoEventOvertakeALostCommitWhoseResponseWasLostToo() {
-append("a");
-append("b");
-Transactions faulty = new Transactions() {
-private int begun;
+    void shouldLetNoEventOvertakeALostCommitWhoseResponseWasLostToo() {
+        append("a");
+        append("b");
+        Transactions faulty = new Transactions() {
+            private int begun;
 
-@Override
-public DataSource dataSource() {
-return billing.transactions.dataSource();
-}
+            @Override
+            public DataSource dataSource() {
+                return billing.transactions.dataSource();
+            }
 
-@Override
-public void run(Work work) throws Exception {
-billing.transactions.run(work);
-begun++;
-if (begun == 1) {
-throw new SQLException("no response to the commit", "08006");
-} else if (begun == 2) {
-db.sql("DELETE FROM effects; DELETE FROM inbox");
-}
-}
+            @Override
+            public void run(Work work) throws Exception {
+                billing.transactions.run(work);
+                begun++;
+                if (begun == 1) {
+                    throw new SQLException("no response to the commit", "08006");
+                } else if (begun == 2) {
+                    db.sql("DELETE FROM effects; DELETE FROM inbox");
+                }
+            }
 
-@Override
-public <T> T join(Statements<T> statements) throws SQLException {
-return billing.transactions.join(statements);
-}
-};
-new Inbox(billing.log, faulty).consume("billing", "order-*", new ConsumerOptions(), entry -> billing.save(entry.message()));
+            @Override
+            public <T> T join(Statements<T> statements) throws SQLException {
+                return billing.transactions.join(statements);
+            }
+        };
+        new Inbox(billing.log, faulty)
+                .consume("billing", "order-*", new ConsumerOptions(), entry -> billing.save(entry.message()));
 
-awaitEffects("a", "b");
-}
+        awaitEffects("a", "b");
+    }
 
-@Test
-void shouldRestoreWhatWasHandledButNotWhatWasSkippedOrDeadLettered() {
+    @Test
+    void shouldRestoreWhatWasHandledButNotWhatWasSkippedOrDeadLettered() {
         Path backup = db.dump();
         append("a");
         long retried = append("bad, then retried");
@@ -185,7 +205,6 @@ void shouldRestoreWhatWasHandledButNotWhatWasSkippedOrDeadLettered() {
         consume(QUICK);
         awaitPosition("billing", append("c"));
         assertThat(billing.effects()).containsExactly("a", "b", "bad, then retried", "c");
-        
 
         db.restore(backup);
 
@@ -243,14 +262,17 @@ void shouldRestoreWhatWasHandledButNotWhatWasSkippedOrDeadLettered() {
         }
 
         awaitEffects("a");
-        assertThatIllegalStateException().isThrownBy(() -> outbox.append("order-1", new Billed(2))).withMessageContaining("JdbcTransactions.run");
-        assertThat(db.sql("SELECT json_object_keys(message::json) FROM sent")).containsExactly("type", "order", "eventId", "eventTime");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> outbox.append("order-1", new Billed(2)))
+                .withMessageContaining("JdbcTransactions.run");
+        assertThat(db.sql("SELECT json_object_keys(message::json) FROM sent"))
+                .containsExactly("type", "order", "eventId", "eventTime");
     }
 
     @Test
     void shouldDeadLetterHandlersThatBreakTheirTransaction() {
         Outbox<Billed> outbox = billing.startOutbox(Billed.class);
-List.of("swallows", "commits", "appends", "reuses").forEach(this::append);
+        List.of("swallows", "commits", "appends", "reuses").forEach(this::append);
         long last = append("good");
         billing.inbox.consume("billing", "order-*", QUICK.attempts(1), entry -> {
             billing.save(entry.message());
@@ -260,10 +282,10 @@ List.of("swallows", "commits", "appends", "reuses").forEach(this::append);
                     case "commits" -> billing.transactions.connection().commit();
                     case "appends" -> entry.append("order-2", "lost in a crash");
                     case "reuses" -> {
-outbox.erase("order-2", "a request");
-outbox.append("order-2", new Billed(2));
-}
-default -> {}
+                        outbox.erase("order-2", "a request");
+                        outbox.append("order-2", new Billed(2));
+                    }
+                    default -> {}
                 }
             } catch (SQLException e) {
                 // The mistake under test.
@@ -272,14 +294,18 @@ default -> {}
 
         awaitPosition("billing", last);
         assertThat(billing.effects()).containsExactly("good");
-        assertThat(log.messages("failed:billing")).hasSize(4).asString().contains("use a savepoint", "Do not call commit", "Use an Outbox", "Use another stream");
-}
+        assertThat(log.messages("failed:billing"))
+                .hasSize(4)
+                .asString()
+                .contains("use a savepoint", "Do not call commit", "Use an Outbox", "Use another stream");
+    }
 
-@Test
-void shouldFailATransactionWhoseErrorWasCaught() {
-assertThatThrownBy(() -> billing.transactions.run(() -> catchThrowable(() -> Postgres.run(billing.transactions.connection(), "SELECT 1 / 0"))))
-.hasMessageContaining("transaction is aborted");
-}
+    @Test
+    void shouldFailATransactionWhoseErrorWasCaught() {
+        assertThatThrownBy(() -> billing.transactions.run(
+                        () -> catchThrowable(() -> Postgres.run(billing.transactions.connection(), "SELECT 1 / 0"))))
+                .hasMessageContaining("transaction is aborted");
+    }
 
     @Test
     void shouldEraseAgainInARestoredDatabase() throws Exception {
@@ -306,12 +332,18 @@ assertThatThrownBy(() -> billing.transactions.run(() -> catchThrowable(() -> Pos
     @Test
     void shouldAdoptAPositionAndPruneAndReprocessAsTheManualSays() throws IOException {
         List<String> recipes = Pattern.compile("(?s)```sql\n(DELETE.*?)```")
-                .matcher(Files.readString(Path.of("docs/develop/inbox.md"))).results().map(block -> block.group(1)).toList();
+                .matcher(Files.readString(Path.of("docs/develop/inbox.md")))
+                .results()
+                .map(block -> block.group(1))
+                .toList();
         LogConsumer plain = billing.log.consume("billing", "order-*", QUICK, entry -> {});
         awaitPosition("billing", append("handled before there was an inbox"));
         plain.close();
         db.sql("DROP TABLE inbox, inbox_state");
-        billing.inbox.creatingTables().idField("n").consume("billing", "order-*", QUICK, entry -> billing.save(entry.message()));
+        billing.inbox
+                .creatingTables()
+                .idField("n")
+                .consume("billing", "order-*", QUICK, entry -> billing.save(entry.message()));
         long old = append("{\"n\":1}");
         append("\uFEFF{\"n\":1}\r\n");
         long again = append("b");
@@ -344,9 +376,9 @@ assertThatThrownBy(() -> billing.transactions.run(() -> catchThrowable(() -> Pos
 
     private void awaitPosition(String consumer, long past) {
         soon().untilAsserted(() -> {
-JsonObject state = state(consumer);
-assertThat((long) state.getInt("position", 0)).as("%s", state).isGreaterThan(past);
-});
+            JsonObject state = state(consumer);
+            assertThat((long) state.getInt("position", 0)).as("%s", state).isGreaterThan(past);
+        });
     }
 
     private void awaitEffects(String... expected) {

@@ -12,6 +12,7 @@ import io.replicatedlog.postgres.messaging.JdbcTransactions;
 import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.Postgres;
+import io.replicatedlog.system.fixture.SecuredCluster;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -19,7 +20,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import io.replicatedlog.system.fixture.SecuredCluster;
 
 /** A service with plain JDBC. Its table {@code effects} has no constraint, so it shows every duplicate. It knows only a secondary. */
 final class JdbcService implements AutoCloseable {
@@ -38,12 +38,23 @@ final class JdbcService implements AutoCloseable {
         this.db = db;
         db.sql("CREATE TABLE effects (n serial, text text);" + new Schema("inbox", "inbox").script());
         Map<String, String> values = Map.of(
-                "replicatedlog.client.nodes", DatabaseCommands.secondaryOf(cluster),
-                "replicatedlog.client.ca-file", cluster.stores.directory() + "/authority.pem",
-                "replicatedlog.client.token", cluster.tokens.named(name, "log-consumer:" + name, "log-reader:order-*", "log-writer:order-*",
-                        "log-eraser:order-*", "log-reader:outbox:" + name, "log-writer:outbox:" + name),
-                "replicatedlog.outbox.name", name);
-        ServiceSettings settings = ServiceSettings.of(setting -> Optional.ofNullable(values.get(setting)), values.keySet());
+                "replicatedlog.client.nodes",
+                DatabaseCommands.secondaryOf(cluster),
+                "replicatedlog.client.ca-file",
+                cluster.stores.directory() + "/authority.pem",
+                "replicatedlog.client.token",
+                cluster.tokens.named(
+                        name,
+                        "log-consumer:" + name,
+                        "log-reader:order-*",
+                        "log-writer:order-*",
+                        "log-eraser:order-*",
+                        "log-reader:outbox:" + name,
+                        "log-writer:outbox:" + name),
+                "replicatedlog.outbox.name",
+                name);
+        ServiceSettings settings =
+                ServiceSettings.of(setting -> Optional.ofNullable(values.get(setting)), values.keySet());
         pool = db.pool(6);
         log = ClientSettings.builder(settings).build();
         transactions = new JdbcTransactions(pool);

@@ -1,8 +1,8 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
-import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 
 /**
  * Certifies that a database contains the work of one position, and of all positions before it.

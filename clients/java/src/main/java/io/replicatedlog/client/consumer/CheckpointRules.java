@@ -2,12 +2,12 @@ package io.replicatedlog.client.consumer;
 
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
+import io.replicatedlog.client.consumer.CheckpointStore.Claim;
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.internal.json.ClientJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import io.replicatedlog.client.consumer.CheckpointStore.Claim;
-import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 
 /**
  * Keeps the database of a consumer in step with its position, through restores of either.
@@ -65,7 +65,13 @@ final class CheckpointRules {
         }
     }
 
-    CheckpointRules(Assignment assignment, boolean hasErasures, String self, PositionLog log, CheckpointStore store, Consumer<String> warnings) {
+    CheckpointRules(
+            Assignment assignment,
+            boolean hasErasures,
+            String self,
+            PositionLog log,
+            CheckpointStore store,
+            Consumer<String> warnings) {
         this.assignment = assignment;
         this.hasErasures = hasErasures;
         this.self = self;
@@ -83,7 +89,8 @@ final class CheckpointRules {
     String offer(String position, Bookmark expected, boolean isOwner) {
         long generation = ClientJson.number(position, "generation");
         boolean continues = isOwner && offer != null && offer.term().generation == generation;
-        String marked = continues && tenureIn(offer).isPresent() ? PositionHistory.marked(position, expected) : position;
+        String marked =
+                continues && tenureIn(offer).isPresent() ? PositionHistory.marked(position, expected) : position;
         offer = new Offer(continues ? offer.term() : new Term(expected.logId(), generation), marked, expected.offset());
         return marked;
     }
@@ -121,7 +128,13 @@ final class CheckpointRules {
         }
         for (FeedEvent.Entry anchor : log.last().entries()) {
             if (anchor.logId().equals(current.term().logId)) {
-                held.claim().store(new Checkpoint(current.position(), current.from(), markOf(anchor), held.first().skipped()).toJson());
+                held.claim()
+                        .store(new Checkpoint(
+                                        current.position(),
+                                        current.from(),
+                                        markOf(anchor),
+                                        held.first().skipped())
+                                .toJson());
             }
         }
         settled = current;
@@ -131,7 +144,8 @@ final class CheckpointRules {
     private void compare(Offer current, boolean hasLostClaim) {
         List<FeedEvent.Entry> last = log.last().entries();
         Optional<String> stored = store.read();
-        // An idle owner may be dead, so a standby compares too. It waits until the owner has had time for a late checkpoint.
+        // An idle owner may be dead, so a standby compares too. It waits until the owner has had time for a late
+        // checkpoint.
         List<?> before = seen;
         seen = List.of(last, stored);
         if (last.isEmpty() || !isOwn(last.get(0), current) && (!seen.equals(before) || seen.equals(compared))) {
@@ -148,7 +162,8 @@ final class CheckpointRules {
             return;
         }
         if (history.isBehind(position.get()) || isOwn && hasLostClaim) {
-            if (log.append(history.catchUp(position.get(), hasErasures), new Bookmark(newest.logId(), newest.offset() + 1))) {
+            if (log.append(
+                    history.catchUp(position.get(), hasErasures), new Bookmark(newest.logId(), newest.offset() + 1))) {
                 warnings.accept("goes back to offset " + history.catchUpStart(position.get())
                         + ", because its database may lack handled entries, as after a restore");
             }
@@ -173,7 +188,8 @@ final class CheckpointRules {
     }
 
     private Optional<StoredPosition> usable(FeedEvent.Entry entry) {
-        return PositionHistory.positionIn(entry).filter(position -> position.streams().equals(assignment.streams()));
+        return PositionHistory.positionIn(entry)
+                .filter(position -> position.streams().equals(assignment.streams()));
     }
 
     private boolean isOwn(FeedEvent.Entry entry, Offer current) {
@@ -183,7 +199,8 @@ final class CheckpointRules {
                 && latest.term() == current.term()
                 && entry.logId().equals(current.term().logId)
                 && usable(entry)
-                        .filter(position -> position.owner().equals(self) && position.generation() == current.term().generation)
+                        .filter(position ->
+                                position.owner().equals(self) && position.generation() == current.term().generation)
                         .isPresent();
     }
 
@@ -205,8 +222,9 @@ final class CheckpointRules {
         }
         claim.verify(); // the entries of a successor are newer than the history, and would look lost
         if (!claim.isLost()) {
-            throw new HandlerUnavailableException("the restored log lacks handled events without an id, so resent ones would be handled twice."
-                + " Rewind past any resent ones, then run: " + store.statementToForget(firstLost));
+            throw new HandlerUnavailableException(
+                    "the restored log lacks handled events without an id, so resent ones would be handled twice."
+                            + " Rewind past any resent ones, then run: " + store.statementToForget(firstLost));
         }
     }
 

@@ -40,8 +40,8 @@ public final class ConsumerOptions {
         boolean hasErasures;
         List<Class<? extends Throwable>> outages = List.of();
         boolean hasJdbcOutages;
-Optional<CheckpointStore> checkpoints = Optional.empty();
-}
+        Optional<CheckpointStore> checkpoints = Optional.empty();
+    }
 
     /** Creates the default options. */
     public ConsumerOptions() {
@@ -67,7 +67,7 @@ Optional<CheckpointStore> checkpoints = Optional.empty();
         copy.outages = values.outages;
         copy.hasJdbcOutages = values.hasJdbcOutages;
         copy.checkpoints = values.checkpoints;
-change.accept(copy);
+        change.accept(copy);
         return new ConsumerOptions(copy);
     }
 
@@ -198,15 +198,15 @@ change.accept(copy);
     }
 
     /** Makes the consumer store checkpoints in its database, and catch up after a restore. The inbox sets this option for you. */
-public ConsumerOptions checkpointsIn(CheckpointStore store) {
-return with(copy -> copy.checkpoints = Optional.of(store));
-}
+    public ConsumerOptions checkpointsIn(CheckpointStore store) {
+        return with(copy -> copy.checkpoints = Optional.of(store));
+    }
 
-Optional<CheckpointStore> checkpoints() {
-return values.checkpoints;
-}
+    Optional<CheckpointStore> checkpoints() {
+        return values.checkpoints;
+    }
 
-/** Returns the reason, if a failure of the handler is an outage. */
+    /** Returns the reason, if a failure of the handler is an outage. */
     Optional<String> outageIn(Throwable failure) {
         return HandlerUnavailableException.reasonIn(failure)
                 .or(() -> Causes.of(failure)

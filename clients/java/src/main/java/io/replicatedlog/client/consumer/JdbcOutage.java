@@ -24,9 +24,9 @@ public final class JdbcOutage {
     private static final Pattern OF_LOCK = Pattern.compile("55P03|55006");
 
     /** A pooler has moved the connection to a session with other prepared statements. */
-private static final Pattern OF_POOLER = Pattern.compile("26000|42P05");
+    private static final Pattern OF_POOLER = Pattern.compile("26000|42P05");
 
-/** A refused login, or a missing database. These need an operator, but no entry causes them. */
+    /** A refused login, or a missing database. These need an operator, but no entry causes them. */
     private static final Pattern OF_LOGIN = Pattern.compile("28...|3D000");
 
     private JdbcOutage() {}
@@ -53,7 +53,8 @@ private static final Pattern OF_POOLER = Pattern.compile("26000|42P05");
                 .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOCK) || has(one, OF_POOLER) || isOfLogin(one))
                 .findFirst()
                 .map(one -> "the database is unavailable ("
-                        + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")" + (has(one, OF_POOLER) ? "; behind a pooler, set prepareThreshold=0" : ""));
+                        + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")"
+                        + (has(one, OF_POOLER) ? "; behind a pooler, set prepareThreshold=0" : ""));
     }
 
     /** PostgreSQL has no state of its own for a database that is closed for maintenance. */

@@ -68,7 +68,8 @@ final class OffsetRanges {
     }
 
     boolean intersects(OffsetRanges other) {
-        return ranges.keySet().stream().anyMatch(other::contains) || other.ranges.keySet().stream().anyMatch(this::contains);
+        return ranges.keySet().stream().anyMatch(other::contains)
+                || other.ranges.keySet().stream().anyMatch(this::contains);
     }
 
     /** Returns the lowest offset, or {@link Long#MAX_VALUE} for an empty set. */

@@ -3,6 +3,8 @@ package io.replicatedlog.client.consumer;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
@@ -11,8 +13,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
-import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
-import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 
 /**
  * Finds the work that a database lacks, from the positions that the log has received since the database's checkpoint.
@@ -56,7 +56,8 @@ final class PositionHistory {
         this.assignment = assignment;
         this.checkpoint = checkpoint;
         this.last = log.last();
-        this.isReplaced = checkpoint.isPresent() && lacks(assignment.positionStream(), checkpoint.get().anchor());
+        this.isReplaced = checkpoint.isPresent()
+                && lacks(assignment.positionStream(), checkpoint.get().anchor());
         if (checkpoint.isPresent() && !isReplaced) {
             previous = checkpoint.get().stored();
             skipped = checkpoint.get().skipped();
@@ -65,7 +66,8 @@ final class PositionHistory {
         String logId = last.next().logId();
         for (long from = cursor; from < end(); ) {
             gapEnd = from < last.start() ? last.start() : gapEnd;
-            log.read(assignment.positionStream(), Math.max(from, last.start()), end()).forEachOrdered(this::add);
+            log.read(assignment.positionStream(), Math.max(from, last.start()), end())
+                    .forEachOrdered(this::add);
             from = end();
             last = log.last();
         }
@@ -110,7 +112,9 @@ final class PositionHistory {
 
     /** Returns whether the log has lost an entry of the consumer's streams through a restore. */
     boolean hasLost(EntryMark entry) {
-        boolean isShared = !isReplaced && checkpoint.isPresent() && entry.offset() <= checkpoint.get().anchor().offset();
+        boolean isShared = !isReplaced
+                && checkpoint.isPresent()
+                && entry.offset() <= checkpoint.get().anchor().offset();
         return !isShared && lacks(assignment.streams(), entry);
     }
 
@@ -171,7 +175,10 @@ final class PositionHistory {
     /** Returns whether a position after a gap may follow marked ones that the checkpoint does not cover. */
     private boolean mayHideWork(StoredPosition position, long mark) {
         if (mark == cursor) {
-            return !continues(position) && checkpoint.filter(own -> markIn(ClientJson.object(own.position())) == mark).isEmpty();
+            return !continues(position)
+                    && checkpoint
+                            .filter(own -> markIn(ClientJson.object(own.position())) == mark)
+                            .isEmpty();
         }
         return mark > cursor || mark < 0 && previous != null;
     }
@@ -184,7 +191,9 @@ final class PositionHistory {
         }
         boolean isCopy = position.serial() == 0 && !position.owner().isEmpty();
         OffsetRanges handled = OffsetRanges.between(Math.min(from, gapEnd - 1), isCopy ? gapEnd : position.next());
-        deadLetters(mark, offset, record -> true).filter(entry -> entry >= gapEnd).forEach(entry -> handled.remove(entry, entry + 1));
+        deadLetters(mark, offset, record -> true)
+                .filter(entry -> entry >= gapEnd)
+                .forEach(entry -> handled.remove(entry, entry + 1));
         return handled;
     }
 
@@ -210,11 +219,14 @@ final class PositionHistory {
             deadLetters(before.from(), after.isAsked() ? after.from() : before.until(), before::wants)
                     .forEach(entry -> handled.add(entry, entry + 1));
         }
-        if (before.isAsked() || position.setbacks().failed() != previous.setbacks().failed()) {
+        if (before.isAsked()
+                || position.setbacks().failed() != previous.setbacks().failed()) {
             deadLetters(cursor, offset, record -> true).forEach(entry -> handled.remove(entry, entry + 1));
         }
         if (before.isAsked() && !before.equals(after) && before.from() < last.start()) {
-            handled.add(before.from(), before.from() + 1); // a trimmed record stands for its entry, so that the loss is reported
+            handled.add(
+                    before.from(),
+                    before.from() + 1); // a trimmed record stands for its entry, so that the loss is reported
         }
         return handled;
     }
@@ -252,8 +264,15 @@ final class PositionHistory {
         NavigableSet<Long> aside = new TreeSet<>(old.aside());
         aside.removeIf(missing::contains); // a retry has handled them
         StoredPosition back = new StoredPosition(
-                position.streams(), catchUpStart(position), generation, position.owner(), position.leaseMs(), 0, 0,
-                new Setbacks(old.failed(), old.plan(), old.lostBelow(), aside), StoredPosition.Remarks.NONE);
+                position.streams(),
+                catchUpStart(position),
+                generation,
+                position.owner(),
+                position.leaseMs(),
+                0,
+                0,
+                new Setbacks(old.failed(), old.plan(), old.lostBelow(), aside),
+                StoredPosition.Remarks.NONE);
         JsonObject plan = ClientJson.newObject()
                 .add("generation", generation)
                 .add("skipped", left.longest(MAX_SKIPPED_RANGES).toJson())

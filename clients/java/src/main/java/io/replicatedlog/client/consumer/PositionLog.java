@@ -3,8 +3,8 @@ package io.replicatedlog.client.consumer;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.FeedPage;
-import java.util.stream.Stream;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+import java.util.stream.Stream;
 
 /** The log as {@link CheckpointRules} uses it. Each call blocks, is linearizable, and throws if the request fails. */
 interface PositionLog {

@@ -8,11 +8,11 @@ import io.replicatedlog.client.FeedPage;
 import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.RefusedException;
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 
 /** Sends the requests of {@link CheckpointRules} with the consumer's current client. */
 record RemotePositionLog(Supplier<LogClient> client, Assignment assignment) implements PositionLog {
@@ -40,7 +40,10 @@ record RemotePositionLog(Supplier<LogClient> client, Assignment assignment) impl
                 .read(place, new Bookmark("", end), (int) Math.min(PAGE_ENTRIES, end - from), Level.LINEARIZABLE));
         return from >= end
                 ? Stream.empty()
-                : Stream.iterate(pages.apply(new Bookmark("", from)), Objects::nonNull, page -> page.hasMore() ? pages.apply(page.next()) : null)
+                : Stream.iterate(
+                                pages.apply(new Bookmark("", from)),
+                                Objects::nonNull,
+                                page -> page.hasMore() ? pages.apply(page.next()) : null)
                         .flatMap(page -> page.entries().stream());
     }
 
@@ -48,7 +51,8 @@ record RemotePositionLog(Supplier<LogClient> client, Assignment assignment) impl
     public boolean append(String position, Bookmark expected) {
         String stream = assignment.positionStream();
         try {
-            Consumers.await(client.get().appendAll(new AtomicAppend().add(stream, position).expect(stream, expected)));
+            Consumers.await(client.get()
+                    .appendAll(new AtomicAppend().add(stream, position).expect(stream, expected)));
             return true;
         } catch (RefusedException e) {
             if (Surroundings.Failure.of(e).kind() == Surroundings.Failure.Kind.MOVED) {

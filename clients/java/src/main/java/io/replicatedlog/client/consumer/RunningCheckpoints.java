@@ -10,7 +10,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
@@ -32,10 +31,16 @@ final class RunningCheckpoints {
 
     private volatile Optional<String> problem = Optional.empty();
 
-    RunningCheckpoints(Assignment assignment, ConsumerOptions options, String self, Supplier<LogClient> client, CheckpointStore store) {
+    RunningCheckpoints(
+            Assignment assignment,
+            ConsumerOptions options,
+            String self,
+            Supplier<LogClient> client,
+            CheckpointStore store) {
         this.name = assignment.name();
         this.maxDelayMs = Math.min(1_000, options.leaseMs() / 6);
-        this.rules = new CheckpointRules(assignment, options.hasErasures(), self, new RemotePositionLog(client, assignment), store, this::warn);
+        this.rules = new CheckpointRules(
+                assignment, options.hasErasures(), self, new RemotePositionLog(client, assignment), store, this::warn);
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread created = new Thread(null, task, "replicated-log-checkpoints-" + name, 0, false);
             created.setDaemon(true);
@@ -51,21 +56,28 @@ final class RunningCheckpoints {
     AsyncEntryHandler guarding(AsyncEntryHandler handler) {
         return entry -> {
             CheckpointRules.Tenure tenure = rules.tenureOf(entry).orElseGet(() -> awaitTenure(entry));
-            return tenure.skips(entry) ? RunningConsumer.ACKNOWLEDGED : handler.handle(tenure.claim().admit(entry));
+            return tenure.skips(entry)
+                    ? RunningConsumer.ACKNOWLEDGED
+                    : handler.handle(tenure.claim().admit(entry));
         };
     }
 
     private CheckpointRules.Tenure awaitTenure(Delivery entry) {
-        nextRun().completeOnTimeout(null, CHECK_PERIOD_MS, TimeUnit.MILLISECONDS).join();
+        nextRun()
+                .completeOnTimeout(null, CHECK_PERIOD_MS, TimeUnit.MILLISECONDS)
+                .join();
         return rules.tenureOf(entry)
-                .orElseThrow(() -> new HandlerUnavailableException(problem.orElse("the inbox is comparing its database with the log")));
+                .orElseThrow(() -> new HandlerUnavailableException(
+                        problem.orElse("the inbox is comparing its database with the log")));
     }
 
     /** Completes with the position to append, once its checkpoint is stored, has failed or is late. */
     CompletionStage<String> before(String position, Bookmark expected, boolean isOwner) {
         String marked = rules.offer(position, expected, isOwner);
         return isOwner
-                ? nextRun().completeOnTimeout(null, maxDelayMs, TimeUnit.MILLISECONDS).thenApply(any -> marked)
+                ? nextRun()
+                        .completeOnTimeout(null, maxDelayMs, TimeUnit.MILLISECONDS)
+                        .thenApply(any -> marked)
                 : CompletableFuture.completedStage(marked);
     }
 
@@ -96,7 +108,8 @@ final class RunningCheckpoints {
             rules.reconcile();
             problem = Optional.empty();
         } catch (RuntimeException | Error e) { // the executor would silently cancel the periodic check
-            String why = HandlerUnavailableException.reasonIn(e).orElseGet(() -> "the inbox cannot check its position: " + e);
+            String why = HandlerUnavailableException.reasonIn(e)
+                    .orElseGet(() -> "the inbox cannot check its position: " + e);
             if (problem.isEmpty() && !thread.isShutdown()) {
                 warn("waits: " + why);
             }

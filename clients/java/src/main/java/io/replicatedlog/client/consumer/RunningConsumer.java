@@ -1,7 +1,5 @@
 package io.replicatedlog.client.consumer;
 
-import io.replicatedlog.client.Appended;
-import java.util.function.Function;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.mapping;
@@ -9,6 +7,7 @@ import static java.util.stream.Collectors.toList;
 import static java.util.stream.Collectors.toSet;
 
 import io.replicatedlog.client.AppendOptions;
+import io.replicatedlog.client.Appended;
 import io.replicatedlog.client.AtomicAppend;
 import io.replicatedlog.client.Bookmark;
 import io.replicatedlog.client.Feed;
@@ -42,6 +41,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.logging.Level;
@@ -76,7 +76,7 @@ final class RunningConsumer implements LogConsumer {
     private final boolean isAnyThreadAllowed;
     private final AsyncEntryHandler handler;
     private final ConsumerRules rules;
-private final Optional<RunningCheckpoints> checkpoints;
+    private final Optional<RunningCheckpoints> checkpoints;
     private final long startNanos = System.nanoTime();
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -134,13 +134,14 @@ private final Optional<RunningCheckpoints> checkpoints;
         this.isParallel = options.isParallel();
         this.hasErasures = options.hasErasures();
         this.isAnyThreadAllowed = isAnyThreadAllowed && !isParallel;
-        this.checkpoints = options.checkpoints().map(store -> new RunningCheckpoints(assignment, options, self, () -> log, store));
-this.handler = checkpoints.map(running -> running.guarding(handler)).orElse(handler);
+        this.checkpoints =
+                options.checkpoints().map(store -> new RunningCheckpoints(assignment, options, self, () -> log, store));
+        this.handler = checkpoints.map(running -> running.guarding(handler)).orElse(handler);
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
     }
 
     void start() {
-checkpoints.ifPresent(RunningCheckpoints::start);
+        checkpoints.ifPresent(RunningCheckpoints::start);
         Thread thread = new Thread(this::run, "replicated-log-consumer-" + assignment.name());
         thread.setDaemon(false); // a program does not end while it consumes
         thread.setContextClassLoader(RunningConsumer.class.getClassLoader());
@@ -154,8 +155,8 @@ checkpoints.ifPresent(RunningCheckpoints::start);
                     runOrAbort(task);
                 }
                 checkpoints.ifPresent(RunningCheckpoints::stop);
-log.close();
-locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
+                log.close();
+                locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ended.complete(null));
             } catch (Throwable e) { // without memory, even the end fails; so try it again
                 broken = broken == null ? e : broken;
                 LockSupport.parkNanos(TURN_NANOS);
@@ -384,7 +385,7 @@ locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ende
                 .or(() -> Optional.ofNullable(positions)
                         .flatMap(Follower::failure)
                         .map(why -> "Consumer " + assignment.name() + " cannot follow the log: " + why))
-.or(() -> checkpoints.flatMap(RunningCheckpoints::failure));
+                .or(() -> checkpoints.flatMap(RunningCheckpoints::failure));
     }
 
     String name() {
@@ -499,13 +500,19 @@ locked(rules::endCause).ifPresentOrElse(ended::completeExceptionally, () -> ende
                 LongConsumer answer,
                 Consumer<Failure> failure) {
             String stream = assignment.positionStream();
-            
-Optional<CompletionStage<String>> checkpointed = checkpoints.map(running -> running.before(position, expected, rules.isOwner()));
-send(() -> {
-LogClient client = log; // its successor would accept a log that was rolled back during the checkpoint
-Function<String, CompletionStage<Appended>> append = text -> client.appendAll(atomic(output).add(stream, text).expect(stream, expected), withShortKey());
-return checkpointed.map(stage -> stage.thenCompose(append)).orElseGet(() -> append.apply(position));
-},
+
+            Optional<CompletionStage<String>> checkpointed =
+                    checkpoints.map(running -> running.before(position, expected, rules.isOwner()));
+            send(
+                    () -> {
+                        LogClient client =
+                                log; // its successor would accept a log that was rolled back during the checkpoint
+                        Function<String, CompletionStage<Appended>> append = text -> client.appendAll(
+                                atomic(output).add(stream, text).expect(stream, expected), withShortKey());
+                        return checkpointed
+                                .map(stage -> stage.thenCompose(append))
+                                .orElseGet(() -> append.apply(position));
+                    },
                     first -> answer.accept(first.offset() + output.size()),
                     failure);
         }
@@ -548,7 +555,7 @@ return checkpointed.map(stage -> stage.thenCompose(append)).orElseGet(() -> appe
 
         @Override
         public void forgetEntries() {
-checkpoints.ifPresent(RunningCheckpoints::forget);
+            checkpoints.ifPresent(RunningCheckpoints::forget);
             tasks.add(() -> {
                 LogClient outdated = log;
                 log = clients.get();

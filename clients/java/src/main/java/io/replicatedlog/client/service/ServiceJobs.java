@@ -36,8 +36,9 @@ public final class ServiceJobs {
     private static TableJob.Source source() {
         return ServiceLoader.load(TableJob.Source.class)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException(
-                        "replicatedlog.inbox.*, replicatedlog.outbox.* and replicatedlog.mirror.* need the library replicated-log-postgres"));
+                .orElseThrow(
+                        () -> new IllegalStateException(
+                                "replicatedlog.inbox.*, replicatedlog.outbox.* and replicatedlog.mirror.* need the library replicated-log-postgres"));
     }
 
     /** Creates missing tables where the settings ask for it, then starts the jobs. If that creation fails, jobs and consumers retry it. */
@@ -58,7 +59,8 @@ public final class ServiceJobs {
         try {
             if (!threads.awaitTermination(CREATION_SECONDS, TimeUnit.SECONDS)) {
                 Logger.getLogger(TableJob.class.getName())
-                        .warning("The database has not created the tables within " + CREATION_SECONDS + " s. Startup continues");
+                        .warning("The database has not created the tables within " + CREATION_SECONDS
+                                + " s. Startup continues");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -34,7 +34,9 @@ class ConfigValuesTest {
             mp.messaging.incoming.a.connector=replicated-log mp.messaging.incoming.a.stream=${UNSET} | mp.messaging.incoming.a.stream
             """)
     void shouldNameASettingWithoutEffect(String settings, String name) {
-        assertThat(warningsOf(settings)).anyMatch(line -> line.startsWith(name + " has no effect")).noneMatch(line -> line.contains("secret"));
+        assertThat(warningsOf(settings))
+                .anyMatch(line -> line.startsWith(name + " has no effect"))
+                .noneMatch(line -> line.contains("secret"));
     }
 
     @ParameterizedTest

@@ -16,8 +16,9 @@ import javax.sql.DataSource;
 
 /** The platform's transactions on one data source. Load this class only if Jakarta Transactions is present. Thread-safe. */
 final class JtaTransactions implements Transactions {
-    static final String MISSING = "The inbox and the outbox need Jakarta Transactions. On Liberty, add the feature persistence,"
-            + " or jdbc and jndi. On Quarkus, add quarkus-jdbc-postgresql";
+    static final String MISSING =
+            "The inbox and the outbox need Jakarta Transactions. On Liberty, add the feature persistence,"
+                    + " or jdbc and jndi. On Quarkus, add quarkus-jdbc-postgresql";
 
     private final DataSource pool;
     private final TransactionSynchronizationRegistry registry;
@@ -26,7 +27,11 @@ final class JtaTransactions implements Transactions {
 
     private volatile boolean isKnownToEnlist;
 
-    private JtaTransactions(DataSource pool, TransactionSynchronizationRegistry registry, ApplicationBeans beans, RequestScope requests) {
+    private JtaTransactions(
+            DataSource pool,
+            TransactionSynchronizationRegistry registry,
+            ApplicationBeans beans,
+            RequestScope requests) {
         this.pool = pool;
         this.registry = registry;
         this.beans = beans;
@@ -54,14 +59,16 @@ final class JtaTransactions implements Transactions {
     /** Only this method touches {@link UserTransaction}, which is forbidden inside a container's transaction. */
     @Override
     public void run(Work work) throws Exception {
-        UserTransaction transaction = beans.find(UserTransaction.class).orElseThrow(() -> new IllegalStateException(MISSING));
+        UserTransaction transaction =
+                beans.find(UserTransaction.class).orElseThrow(() -> new IllegalStateException(MISSING));
         requests.run(() -> {
             transaction.begin();
             try {
                 Object key = registry.getTransactionKey();
                 work.run();
                 if (!key.equals(registry.getTransactionKey())) {
-                    throw new IllegalStateException("The handler must not end its transaction: return to commit, or throw to roll back");
+                    throw new IllegalStateException(
+                            "The handler must not end its transaction: return to commit, or throw to roll back");
                 }
                 transaction.commit(); // throws after a timeout or setRollbackOnly
             } catch (Exception | Error e) {
@@ -85,9 +92,10 @@ final class JtaTransactions implements Transactions {
     public <T> T join(Statements<T> statements) throws SQLException {
         int status = registry.getTransactionStatus();
         if (status != Status.STATUS_ACTIVE) {
-            throw new IllegalStateException(status == Status.STATUS_NO_TRANSACTION
-                    ? "This thread is in no transaction. Make the call inside a @Transactional method or an inbox handler"
-                    : "This thread's transaction has ended, has timed out, or is marked for rollback");
+            throw new IllegalStateException(
+                    status == Status.STATUS_NO_TRANSACTION
+                            ? "This thread is in no transaction. Make the call inside a @Transactional method or an inbox handler"
+                            : "This thread's transaction has ended, has timed out, or is marked for rollback");
         }
         try {
             requireEnlistment();

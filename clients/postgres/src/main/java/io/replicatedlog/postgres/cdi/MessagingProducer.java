@@ -51,11 +51,14 @@ class MessagingProducer {
 
     @Produces
     Tracing tracing() {
-        return isPresent("io.opentelemetry.api.OpenTelemetry") ? TelemetryBean.tracing(new ApplicationBeans(container)) : Tracing.NONE;
+        return isPresent("io.opentelemetry.api.OpenTelemetry")
+                ? TelemetryBean.tracing(new ApplicationBeans(container))
+                : Tracing.NONE;
     }
 
     private MessagingSettings messaging(LogClient log, Tracing tracing) {
-        return new MessagingSettings(settings.all(), log, name -> byDataSource.computeIfAbsent(name, this::transactions), tracing);
+        return new MessagingSettings(
+                settings.all(), log, name -> byDataSource.computeIfAbsent(name, this::transactions), tracing);
     }
 
     private Transactions transactions(String dataSource) {

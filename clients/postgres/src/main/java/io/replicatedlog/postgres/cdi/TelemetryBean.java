@@ -10,6 +10,8 @@ final class TelemetryBean {
     private TelemetryBean() {}
 
     static Tracing tracing(ApplicationBeans beans) {
-        return beans.find(OpenTelemetry.class).<Tracing>map(OpenTelemetryTracing::new).orElse(Tracing.NONE);
+        return beans.find(OpenTelemetry.class)
+                .<Tracing>map(OpenTelemetryTracing::new)
+                .orElse(Tracing.NONE);
     }
 }

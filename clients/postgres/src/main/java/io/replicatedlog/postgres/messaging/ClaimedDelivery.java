@@ -57,6 +57,7 @@ record ClaimedDelivery(Delivery entry, InboxClaim claim) implements Delivery {
 
     @Override
     public void append(String stream, String message) {
-        throw new IllegalStateException("An inbox handler cannot append through its entry, because a crash after the commit would lose the message. Use an Outbox");
+        throw new IllegalStateException(
+                "An inbox handler cannot append through its entry, because a crash after the commit would lose the message. Use an Outbox");
     }
 }

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
  */
 final class EventKeys {
 
-    private static final Pattern TIME_ORDERED = Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[78][0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}");
+    private static final Pattern TIME_ORDERED =
+            Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[78][0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}");
 
     private EventKeys() {}
 
@@ -23,7 +24,7 @@ final class EventKeys {
 
     /** An id counts within its stream, because it may be a sequence number, or belong to an event that goes to two streams. */
     static UUID ofId(String stream, String id) {
-        
+
         UUID hash = hash("id " + stream + " " + id);
         return withPrefix(prefixOf(TIME_ORDERED.matcher(id).matches() ? UUID.fromString(id) : hash), hash);
     }
@@ -34,7 +35,8 @@ final class EventKeys {
 
     /** @param ordinal counts the events of this type that one call of the handler writes to this stream */
     static UUID derived(String consumer, UUID cause, String stream, String type, int ordinal) {
-        return withPrefix(prefixOf(cause), hash("derived " + consumer + " " + cause + " " + ordinal + " " + stream + " " + type));
+        return withPrefix(
+                prefixOf(cause), hash("derived " + consumer + " " + cause + " " + ordinal + " " + stream + " " + type));
     }
 
     private static long prefixOf(UUID key) {
@@ -42,12 +44,15 @@ final class EventKeys {
     }
 
     private static UUID withPrefix(long prefix, UUID bits) {
-        return new UUID(prefix << 16 | 0x8000 | bits.getMostSignificantBits() & 0xFFF, bits.getLeastSignificantBits() << 2 >>> 2 | Long.MIN_VALUE);
+        return new UUID(
+                prefix << 16 | 0x8000 | bits.getMostSignificantBits() & 0xFFF,
+                bits.getLeastSignificantBits() << 2 >>> 2 | Long.MIN_VALUE);
     }
 
     private static UUID hash(String text) {
         try {
-            ByteBuffer digest = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+            ByteBuffer digest =
+                    ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
             return new UUID(digest.getLong(), digest.getLong());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every Java platform has SHA-256", e);

@@ -1,12 +1,12 @@
 package io.replicatedlog.postgres.messaging;
 
-import java.util.HashSet;
-import java.util.Set;
-import java.util.List;
 import io.replicatedlog.client.consumer.Delivery;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** The event that the calling thread's inbox handler works on. The outbox derives ids from it. Confined to that thread. */
@@ -18,7 +18,7 @@ final class HandlerScope {
     private final UUID key;
     private final Delivery entry;
     private final Map<List<String>, Integer> written = new HashMap<>();
-private final Set<String> erased = new HashSet<>();
+    private final Set<String> erased = new HashSet<>();
 
     HandlerScope(String consumer, UUID key, Delivery entry) {
         this.consumer = consumer;
@@ -40,16 +40,17 @@ private final Set<String> erased = new HashSet<>();
     }
 
     UUID nextId(String stream, String type) {
-if (erased.contains(stream)) {
-throw new IllegalStateException("An inbox handler cannot append to a stream that it has erased: after a restore, it would erase the event,"
- + " and other inboxes would drop the new copy. Use another stream");
-}
-return EventKeys.derived(consumer, key, stream, type, written.merge(List.of(stream, type), 1, Integer::sum));
-}
+        if (erased.contains(stream)) {
+            throw new IllegalStateException(
+                    "An inbox handler cannot append to a stream that it has erased: after a restore, it would erase the event,"
+                            + " and other inboxes would drop the new copy. Use another stream");
+        }
+        return EventKeys.derived(consumer, key, stream, type, written.merge(List.of(stream, type), 1, Integer::sum));
+    }
 
-void noteErasure(String stream) {
-erased.add(stream);
-}
+    void noteErasure(String stream) {
+        erased.add(stream);
+    }
 
     Optional<String> traceparent() {
         return Tracing.traceparentOf(entry);

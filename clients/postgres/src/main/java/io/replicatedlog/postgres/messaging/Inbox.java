@@ -39,7 +39,10 @@ public final class Inbox {
     }
 
     Inbox(LogClient log, Transactions transactions, ServiceSettings consumers) {
-        this(log, transactions, new Setup(new Schema("inbox", "inbox"), false, EventFields.ID, Tracing.NONE, consumers));
+        this(
+                log,
+                transactions,
+                new Setup(new Schema("inbox", "inbox"), false, EventFields.ID, Tracing.NONE, consumers));
     }
 
     private Inbox(LogClient log, Transactions transactions, Setup setup) {
@@ -50,22 +53,49 @@ public final class Inbox {
 
     /** Uses another table, which may be qualified with its schema. */
     public Inbox table(String name) {
-        return new Inbox(log, transactions, new Setup(new Schema("inbox", name), setup.creates(), setup.idField(), setup.tracing(), setup.consumers()));
+        return new Inbox(
+                log,
+                transactions,
+                new Setup(
+                        new Schema("inbox", name),
+                        setup.creates(),
+                        setup.idField(),
+                        setup.tracing(),
+                        setup.consumers()));
     }
 
     /** Lets each consumer create the tables before its first event, if they are missing. */
     public Inbox creatingTables() {
-        return new Inbox(log, transactions, new Setup(setup.schema(), true, setup.idField(), setup.tracing(), setup.consumers()));
+        return new Inbox(
+                log,
+                transactions,
+                new Setup(setup.schema(), true, setup.idField(), setup.tracing(), setup.consumers()));
     }
 
     /** Reads the event id from another top-level field. Two events of a stream with the same value count as one. */
     public Inbox idField(String name) {
-        return new Inbox(log, transactions, new Setup(setup.schema(), setup.creates(), Objects.requireNonNull(name), setup.tracing(), setup.consumers()));
+        return new Inbox(
+                log,
+                transactions,
+                new Setup(
+                        setup.schema(),
+                        setup.creates(),
+                        Objects.requireNonNull(name),
+                        setup.tracing(),
+                        setup.consumers()));
     }
 
     /** Runs each transaction in a span that continues the event's trace. */
     public Inbox tracing(Tracing tracing) {
-        return new Inbox(log, transactions, new Setup(setup.schema(), setup.creates(), setup.idField(), Objects.requireNonNull(tracing), setup.consumers()));
+        return new Inbox(
+                log,
+                transactions,
+                new Setup(
+                        setup.schema(),
+                        setup.creates(),
+                        setup.idField(),
+                        Objects.requireNonNull(tracing),
+                        setup.consumers()));
     }
 
     /**
@@ -78,36 +108,60 @@ public final class Inbox {
         Events<E> events = ConsumerSettings.ignoring(settings, log.events(type));
         ConsumerOptions options = ConsumerSettings.options(settings);
         Inbox configured = configuredFor(name);
-        return settings.isOn("enabled", true) ? Optional.of(configured.consume(name, streams, events, options, handler)) : Optional.empty();
+        return settings.isOn("enabled", true)
+                ? Optional.of(configured.consume(name, streams, events, options, handler))
+                : Optional.empty();
     }
 
     Inbox configuredFor(String consumer) {
-        return setup.consumers().group(consumer).optional("id-field", this::idField).orElse(this);
+        return setup.consumers()
+                .group(consumer)
+                .optional("id-field", this::idField)
+                .orElse(this);
     }
 
     /** Starts a consumer of typed events with explicit options. An ignored type costs no transaction. */
-    public <E> LogConsumer consume(String name, String streams, Events<E> events, ConsumerOptions options, EventHandler<E> handler) {
+    public <E> LogConsumer consume(
+            String name, String streams, Events<E> events, ConsumerOptions options, EventHandler<E> handler) {
         Objects.requireNonNull(handler, "handler");
-        return events.consume(name, streams, withCheckpoints(name, options), event -> handle(name, event.delivery(), () -> handler.handle(event)));
+        return events.consume(
+                name,
+                streams,
+                withCheckpoints(name, options),
+                event -> handle(name, event.delivery(), () -> handler.handle(event)));
     }
 
     /** Starts a consumer of raw entries. */
     public LogConsumer consume(String name, String streams, ConsumerOptions options, EntryHandler handler) {
         Objects.requireNonNull(handler, "handler");
-        return log.consume(name, streams, withCheckpoints(name, options), entry -> handle(name, entry, () -> handler.handle(entry)));
+        return log.consume(
+                name,
+                streams,
+                withCheckpoints(name, options),
+                entry -> handle(name, entry, () -> handler.handle(entry)));
     }
 
     private ConsumerOptions withCheckpoints(String name, ConsumerOptions options) {
-        return options.outageOnJdbc().outageOnLog().checkpointsIn(new InboxTable(transactions.dataSource(), setup.schema(), name, setup.creates()));
+        return options.outageOnJdbc()
+                .outageOnLog()
+                .checkpointsIn(new InboxTable(transactions.dataSource(), setup.schema(), name, setup.creates()));
     }
 
     private void handle(String name, Delivery entry, Transactions.Work handler) throws Exception {
-        Optional<String> id = entry.erasure() ? Optional.empty() : EventFields.valueIn(entry.message(), setup.idField());
-        UUID key = id.map(text -> EventKeys.ofId(entry.stream(), text)).orElseGet(() -> EventKeys.ofEntry(entry.offset(), entry.timestamp()));
+        Optional<String> id =
+                entry.erasure() ? Optional.empty() : EventFields.valueIn(entry.message(), setup.idField());
+        UUID key = id.map(text -> EventKeys.ofId(entry.stream(), text))
+                .orElseGet(() -> EventKeys.ofEntry(entry.offset(), entry.timestamp()));
         // An erasure that is repeated after a restore of the log is a new one, and raises no doubt.
-        InboxTable.Row row = new InboxTable.Row(key, entry.offset(), entry.timestamp(), id.isEmpty() && !entry.erasure());
+        InboxTable.Row row =
+                new InboxTable.Row(key, entry.offset(), entry.timestamp(), id.isEmpty() && !entry.erasure());
         InboxClaim claim = ((ClaimedDelivery) entry).claim();
         // The scope includes the commit, because a framework's callbacks may write events just before it.
-        setup.tracing().inSpan(name, entry, any -> new HandlerScope(name, key, entry).run(() -> claim.handleOnce(entry, row, transactions, handler)));
+        setup.tracing()
+                .inSpan(
+                        name,
+                        entry,
+                        any -> new HandlerScope(name, key, entry)
+                                .run(() -> claim.handleOnce(entry, row, transactions, handler)));
     }
 }

@@ -1,9 +1,10 @@
 package io.replicatedlog.postgres.messaging;
 
-import java.util.concurrent.ConcurrentHashMap;
 import io.replicatedlog.client.consumer.CheckpointStore;
 import io.replicatedlog.client.consumer.Delivery;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
+import io.replicatedlog.postgres.messaging.InboxTable.Proof;
+import io.replicatedlog.postgres.messaging.InboxTable.Row;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -14,10 +15,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import io.replicatedlog.postgres.messaging.InboxTable.Proof;
-import io.replicatedlog.postgres.messaging.InboxTable.Row;
 
 /**
  * Records events for one owner, and notices when the database loses any of them.
@@ -42,9 +42,9 @@ final class InboxClaim implements CheckpointStore.Claim {
     private final Map<String, UUID> lastByStream = new HashMap<>();
 
     /** The keys whose commit was attempted and is not confirmed. A retry may find that it has succeeded. */
-private final Set<UUID> committing = ConcurrentHashMap.newKeySet();
+    private final Set<UUID> committing = ConcurrentHashMap.newKeySet();
 
-/** The serial number of the last checkpoint that is known to be stored. */
+    /** The serial number of the last checkpoint that is known to be stored. */
     private long storedSerial;
 
     /** Belongs to the thread that stores checkpoints. */
@@ -73,8 +73,8 @@ private final Set<UUID> committing = ConcurrentHashMap.newKeySet();
                     handler.run();
                     if (table.hasLostWork()) {
                         requireOpen(transactions, row);
-}
-committing.add(row.key());
+                    }
+                    committing.add(row.key());
                 }
             });
         } catch (Exception e) {
@@ -93,13 +93,15 @@ committing.add(row.key());
                 .filter(SQLException.class::isInstance)
                 .findFirst()
                 .map(cause -> table.unavailable((SQLException) cause))
-                .orElseGet(() -> new HandlerUnavailableException("the inbox cannot begin a transaction: " + failure, failure));
+                .orElseGet(() ->
+                        new HandlerUnavailableException("the inbox cannot begin a transaction: " + failure, failure));
     }
 
     /** @return the key of the existing row if the event is a duplicate */
     private Optional<UUID> record(Connection connection, Delivery entry, Row row) throws SQLException {
         // The dead letter of a trimmed entry is retried from a copy, which has another timestamp.
-        Optional<UUID> original = row.isWithoutId() && entry.generation() < 0 ? table.keyAt(connection, row.offset()) : Optional.empty();
+        Optional<UUID> original =
+                row.isWithoutId() && entry.generation() < 0 ? table.keyAt(connection, row.offset()) : Optional.empty();
         if (original.isPresent() || !isLost && table.insert(connection, row, proofBefore(entry))) {
             return original;
         }
@@ -115,7 +117,8 @@ committing.add(row.key());
      * The check costs a round trip, so it begins after the first loss.
      */
     private void requireOpen(Transactions transactions, Row row) throws SQLException {
-        String rule = "The handler returned although its transaction was rolled back. Let SQL errors propagate, or use a savepoint";
+        String rule =
+                "The handler returned although its transaction was rolled back. Let SQL errors propagate, or use a savepoint";
         try {
             if (!transactions.join(connection -> table.contains(connection, row.key()))) {
                 throw new IllegalStateException(rule);
@@ -137,12 +140,12 @@ committing.add(row.key());
     }
 
     private synchronized void committed(Delivery entry, UUID key, boolean isNew) {
-sinceCheckpoint.add(key);
-if (isNew) { // an older row says nothing about the commits since
-lastByStream.put(entry.erasure() ? ERASURES : entry.stream(), key);
-lastByStream.put(ANY_STREAM, key);
-}
-}
+        sinceCheckpoint.add(key);
+        if (isNew) { // an older row says nothing about the commits since
+            lastByStream.put(entry.erasure() ? ERASURES : entry.stream(), key);
+            lastByStream.put(ANY_STREAM, key);
+        }
+    }
 
     private synchronized Proof proofOfAll() {
         return new Proof(lockKey, claim, storedSerial, Set.copyOf(sinceCheckpoint));

@@ -36,7 +36,8 @@ final class InboxTable implements CheckpointStore {
             WHERE s.consumer = ? AND s.claim = ? AND s.serial >= ? %s AND pg_try_advisory_xact_lock_shared(?, ?)
             ON CONFLICT DO NOTHING""";
 
-    private static final String HAS_KEY = " AND (SELECT true FROM ${table} i WHERE i.event_key = ? AND i.consumer = s.consumer)";
+    private static final String HAS_KEY =
+            " AND (SELECT true FROM ${table} i WHERE i.event_key = ? AND i.consumer = s.consumer)";
 
     private final DataSource pool;
     private final Schema schema;
@@ -61,7 +62,9 @@ final class InboxTable implements CheckpointStore {
         this.schema = schema;
         this.consumer = consumer;
         this.mustCreate = creates;
-        this.recordSql = Stream.of(0, 1, 2, 3).map(keys -> schema.sql(RECORD.formatted(HAS_KEY.repeat(keys)))).toList();
+        this.recordSql = Stream.of(0, 1, 2, 3)
+                .map(keys -> schema.sql(RECORD.formatted(HAS_KEY.repeat(keys))))
+                .toList();
     }
 
     static void create(DataSource pool, Schema schema) {
@@ -80,22 +83,35 @@ final class InboxTable implements CheckpointStore {
             create(pool, schema);
             mustCreate = false;
         }
-        return first("SELECT checkpoint, format FROM ${table_state} WHERE consumer = ?", row -> {
-            if (row.getInt(2) > FORMAT) {
-                throw new HandlerUnavailableException("the inbox has the format " + row.getInt(2) + "; use the release that wrote it");
-            }
-            return row.getString(1);
-        }, consumer);
+        return first(
+                "SELECT checkpoint, format FROM ${table_state} WHERE consumer = ?",
+                row -> {
+                    if (row.getInt(2) > FORMAT) {
+                        throw new HandlerUnavailableException(
+                                "the inbox has the format " + row.getInt(2) + "; use the release that wrote it");
+                    }
+                    return row.getString(1);
+                },
+                consumer);
     }
 
     @Override
     public Optional<Claim> claim(Optional<String> expected, String checkpoint) {
         int claim = CLAIMS.nextInt(Integer.MAX_VALUE);
         Optional<Integer> lockKey = expected.isPresent()
-                ? first("UPDATE ${table_state} SET claim = ?, serial = 0, checkpoint = ?::jsonb WHERE consumer = ? AND checkpoint = ?::jsonb RETURNING lock_key",
-                        row -> row.getInt(1), claim, checkpoint, consumer, expected.get())
-                : first("INSERT INTO ${table_state} (claim, checkpoint, consumer) VALUES (?, ?::jsonb, ?) ON CONFLICT DO NOTHING RETURNING lock_key",
-                        row -> row.getInt(1), claim, checkpoint, consumer);
+                ? first(
+                        "UPDATE ${table_state} SET claim = ?, serial = 0, checkpoint = ?::jsonb WHERE consumer = ? AND checkpoint = ?::jsonb RETURNING lock_key",
+                        row -> row.getInt(1),
+                        claim,
+                        checkpoint,
+                        consumer,
+                        expected.get())
+                : first(
+                        "INSERT INTO ${table_state} (claim, checkpoint, consumer) VALUES (?, ?::jsonb, ?) ON CONFLICT DO NOTHING RETURNING lock_key",
+                        row -> row.getInt(1),
+                        claim,
+                        checkpoint,
+                        consumer);
         endRivals(claim);
         return lockKey.map(key -> new InboxClaim(this, key, claim));
     }
@@ -112,18 +128,28 @@ final class InboxTable implements CheckpointStore {
 
     @Override
     public Optional<EntryMark> lastWithoutId(long below) {
-        return first("SELECT log_offset, log_time FROM ${table} WHERE consumer = ? AND without_id AND log_offset < ? ORDER BY log_offset DESC LIMIT 1",
-                row -> new EntryMark(row.getLong(1), row.getLong(2)), consumer, below);
+        return first(
+                "SELECT log_offset, log_time FROM ${table} WHERE consumer = ? AND without_id AND log_offset < ? ORDER BY log_offset DESC LIMIT 1",
+                row -> new EntryMark(row.getLong(1), row.getLong(2)),
+                consumer,
+                below);
     }
 
     @Override
     public String statementToForget(long from) {
-        return "DELETE FROM " + schema.table() + " WHERE log_offset >= " + from + " AND without_id AND consumer = '" + consumer + "'";
+        return "DELETE FROM " + schema.table() + " WHERE log_offset >= " + from + " AND without_id AND consumer = '"
+                + consumer + "'";
     }
 
     /** A statement that arrives after its successor changes nothing. */
     boolean store(Proof proof, long serial, String checkpoint) {
-        return proves(proof, "UPDATE ${table_state} s SET serial = ?, checkpoint = ?::jsonb WHERE s.serial < ? AND " + PROVEN + " RETURNING 1", serial, checkpoint, serial);
+        return proves(
+                proof,
+                "UPDATE ${table_state} s SET serial = ?, checkpoint = ?::jsonb WHERE s.serial < ? AND " + PROVEN
+                        + " RETURNING 1",
+                serial,
+                checkpoint,
+                serial);
     }
 
     boolean holds(Proof proof) {
@@ -133,15 +159,21 @@ final class InboxTable implements CheckpointStore {
     private boolean proves(Proof proof, String sql, Object... leading) {
         String[] keys = proof.keys().stream().map(UUID::toString).toArray(String[]::new);
         Stream<Object> ofProof = Stream.of(consumer, proof.claim(), proof.serial(), keys, keys.length);
-        return first(sql, row -> true, Stream.concat(Stream.of(leading), ofProof).toArray()).isPresent();
+        return first(
+                        sql,
+                        row -> true,
+                        Stream.concat(Stream.of(leading), ofProof).toArray())
+                .isPresent();
     }
 
     /** @return false if the row exists, or the proof does not hold */
     boolean insert(Connection connection, Row row, Proof proof) {
-        List<Object> values = new ArrayList<>(List.of(row.key(), row.offset(), row.timestamp(), row.isWithoutId(), consumer, proof.claim(), proof.serial()));
+        List<Object> values = new ArrayList<>(List.of(
+                row.key(), row.offset(), row.timestamp(), row.isWithoutId(), consumer, proof.claim(), proof.serial()));
         values.addAll(proof.keys());
         values.addAll(List.of(proof.lockKey(), proof.claim()));
-        try (PreparedStatement statement = connection.prepareStatement(recordSql.get(proof.keys().size()))) {
+        try (PreparedStatement statement =
+                connection.prepareStatement(recordSql.get(proof.keys().size()))) {
             for (int i = 0; i < values.size(); i++) {
                 statement.setObject(i + 1, values.get(i));
             }
@@ -161,7 +193,8 @@ final class InboxTable implements CheckpointStore {
     }
 
     private Optional<UUID> find(Connection connection, String condition, Object value) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(schema.sql("SELECT event_key FROM ${table} WHERE consumer = ? AND " + condition))) {
+        try (PreparedStatement statement = connection.prepareStatement(
+                schema.sql("SELECT event_key FROM ${table} WHERE consumer = ? AND " + condition))) {
             statement.setString(1, consumer);
             statement.setObject(2, value);
             try (ResultSet rows = statement.executeQuery()) {
@@ -185,7 +218,8 @@ final class InboxTable implements CheckpointStore {
 
     private <T> Optional<T> first(String sql, Database.RowReader<T> reader, Object... parameters) {
         try (Database database = new Database(pool)) {
-            return database.queryByIndex(schema.sql(sql), reader, parameters).stream().findFirst();
+            return database.queryByIndex(schema.sql(sql), reader, parameters).stream()
+                    .findFirst();
         } catch (SQLException e) {
             throw unavailable(e);
         }

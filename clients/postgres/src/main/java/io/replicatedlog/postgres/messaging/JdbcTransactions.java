@@ -1,12 +1,12 @@
 package io.replicatedlog.postgres.messaging;
 
-import java.sql.Statement;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.Objects;
-import javax.sql.DataSource;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import javax.sql.DataSource;
 
 /** Transactions for a service without a framework. Inside {@link #run} or an inbox handler, use {@link #connection}. Thread-safe. */
 public final class JdbcTransactions implements Transactions {
@@ -27,7 +27,8 @@ public final class JdbcTransactions implements Transactions {
     @Override
     public void run(Work work) throws Exception {
         if (current.get() != null) {
-            throw new IllegalStateException("This thread is already in a transaction. Use connection() to take part in it");
+            throw new IllegalStateException(
+                    "This thread is already in a transaction. Use connection() to take part in it");
         }
         try (Connection connection = pool.getConnection()) {
             boolean wasAutoCommit = connection.getAutoCommit();
@@ -36,9 +37,9 @@ public final class JdbcTransactions implements Transactions {
                 current.set(guarded(connection));
                 work.run();
                 if (HandlerScope.current().isEmpty()) { // the inbox notices a lost commit without this round trip
-requireNotAborted(connection);
-}
-connection.commit();
+                    requireNotAborted(connection);
+                }
+                connection.commit();
             } catch (Exception | Error e) {
                 try {
                     connection.rollback();
@@ -62,7 +63,8 @@ connection.commit();
     public Connection connection() {
         Connection connection = current.get();
         if (connection == null) {
-            throw new IllegalStateException("This thread is in no transaction. Make the call inside JdbcTransactions.run or an inbox handler");
+            throw new IllegalStateException(
+                    "This thread is in no transaction. Make the call inside JdbcTransactions.run or an inbox handler");
         }
         return connection;
     }
@@ -73,32 +75,36 @@ connection.commit();
     }
 
     /** After a failed statement that the work has caught, PostgreSQL would silently turn the commit into a rollback. */
-private static void requireNotAborted(Connection connection) throws SQLException {
-try (Statement statement = connection.createStatement()) {
-statement.execute("SELECT 1");
-}
-}
+    private static void requireNotAborted(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("SELECT 1");
+        }
+    }
 
-/** An early commit would record an event whose handler can still fail. */
+    /** An early commit would record an event whose handler can still fail. */
     private static Connection guarded(Connection connection) {
-        return (Connection) Proxy.newProxyInstance(JdbcTransactions.class.getClassLoader(), new Class<?>[] {Connection.class}, (proxy, method, arguments) -> {
-            boolean endsTransaction = switch (method.getName()) {
-                case "commit", "rollback" -> arguments == null;
-                case "setAutoCommit" -> (boolean) arguments[0];
-                default -> false;
-            };
-            if (endsTransaction) {
-                throw new IllegalStateException("Do not call " + method.getName() + " here: return to commit, or throw to roll back");
-            }
-            try {
-                return switch (method.getName()) {
-                    case "close" -> null;
-                    case "equals" -> proxy == arguments[0];
-                    default -> method.invoke(connection, arguments);
-                };
-            } catch (InvocationTargetException e) {
-                throw e.getCause();
-            }
-        });
+        return (Connection) Proxy.newProxyInstance(
+                JdbcTransactions.class.getClassLoader(),
+                new Class<?>[] {Connection.class},
+                (proxy, method, arguments) -> {
+                    boolean endsTransaction = switch (method.getName()) {
+                        case "commit", "rollback" -> arguments == null;
+                        case "setAutoCommit" -> (boolean) arguments[0];
+                        default -> false;
+                    };
+                    if (endsTransaction) {
+                        throw new IllegalStateException(
+                                "Do not call " + method.getName() + " here: return to commit, or throw to roll back");
+                    }
+                    try {
+                        return switch (method.getName()) {
+                            case "close" -> null;
+                            case "equals" -> proxy == arguments[0];
+                            default -> method.invoke(connection, arguments);
+                        };
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 }

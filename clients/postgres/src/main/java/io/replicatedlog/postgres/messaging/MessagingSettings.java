@@ -16,7 +16,8 @@ public final class MessagingSettings {
      * @param transactions takes the name of a data source, which is empty for the default; throws an {@link IllegalArgumentException} with
      *     the remedy if that is missing, or has no transactions
      */
-    public MessagingSettings(ServiceSettings settings, LogClient log, Function<String, Transactions> transactions, Tracing tracing) {
+    public MessagingSettings(
+            ServiceSettings settings, LogClient log, Function<String, Transactions> transactions, Tracing tracing) {
         this.settings = settings;
         this.log = log;
         this.transactions = transactions;
@@ -26,8 +27,10 @@ public final class MessagingSettings {
     /** Returns the inbox. By default it shares the outbox's data source, because both must be in one transaction. */
     public Inbox inbox() {
         ServiceSettings own = settings.group("inbox");
-        Transactions database = own.orElse("data-source", settings.text("outbox.data-source").orElse(""), transactions);
-        Inbox inbox = own.orElse("table", "inbox", new Inbox(log, database, settings.group("consumer")).tracing(tracing)::table);
+        Transactions database =
+                own.orElse("data-source", settings.text("outbox.data-source").orElse(""), transactions);
+        Inbox inbox = own.orElse(
+                "table", "inbox", new Inbox(log, database, settings.group("consumer")).tracing(tracing)::table);
         boolean creates = own.isOn("create", false);
         own.refuseUnknown();
         return creates ? inbox.creatingTables() : inbox;
@@ -42,7 +45,8 @@ public final class MessagingSettings {
     public <E> Outbox<E> outbox(Class<E> type) {
         ServiceSettings own = settings.group("outbox");
         if (own.text("name").isEmpty()) {
-            throw new IllegalArgumentException("An Outbox needs the setting " + own.nameOf("name") + ". If another process relays its rows, also set " + own.nameOf("enabled") + "=false");
+            throw new IllegalArgumentException("An Outbox needs the setting " + own.nameOf("name")
+                    + ". If another process relays its rows, also set " + own.nameOf("enabled") + "=false");
         }
         Outbox<E> outbox = new Outbox<>(log.events(type), own.orElse("data-source", "", transactions)).tracing(tracing);
         return own.orElse("table", "outbox", outbox::table);

@@ -26,12 +26,18 @@ public final class OpenTelemetryTracing implements Tracing {
     public Optional<String> traceparent() {
         return Optional.of(Span.current().getSpanContext())
                 .filter(SpanContext::isValid)
-                .map(span -> String.join("-", "00", span.getTraceId(), span.getSpanId(), span.getTraceFlags().asHex()));
+                .map(span -> String.join(
+                        "-",
+                        "00",
+                        span.getTraceId(),
+                        span.getSpanId(),
+                        span.getTraceFlags().asHex()));
     }
 
     @Override
     public void inSpan(String consumer, Delivery entry, EntryHandler handler) throws Exception {
-        Context parent = Tracing.traceparentOf(entry).map(OpenTelemetryTracing::remote).orElseGet(Context::root);
+        Context parent =
+                Tracing.traceparentOf(entry).map(OpenTelemetryTracing::remote).orElseGet(Context::root);
         Span span = tracer.spanBuilder("process " + consumer)
                 .setParent(parent)
                 .setSpanKind(SpanKind.CONSUMER)
@@ -46,7 +52,8 @@ public final class OpenTelemetryTracing implements Tracing {
             handler.handle(entry);
         } catch (Exception | Error e) {
             // The exception's message may quote the event, and no erasure reaches a tracing backend.
-            span.setStatus(StatusCode.ERROR).setAttribute("error.type", e.getClass().getName());
+            span.setStatus(StatusCode.ERROR)
+                    .setAttribute("error.type", e.getClass().getName());
             throw e;
         } finally {
             span.end();

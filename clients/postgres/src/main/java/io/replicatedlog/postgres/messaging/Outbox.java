@@ -33,7 +33,11 @@ public class Outbox<E> {
 
     /** Uses the table {@code outbox}. Opens no connection, and starts no relay. */
     public Outbox(Events<E> events, Transactions transactions) {
-        this(Objects.requireNonNull(events, "events"), Objects.requireNonNull(transactions, "transactions"), new Schema("outbox", "outbox"), Tracing.NONE);
+        this(
+                Objects.requireNonNull(events, "events"),
+                Objects.requireNonNull(transactions, "transactions"),
+                new Schema("outbox", "outbox"),
+                Tracing.NONE);
     }
 
     /** For mocks, which override every method that is called. */
@@ -61,23 +65,32 @@ public class Outbox<E> {
     /** Appends an event to a stream, if and when the transaction commits. */
     public void append(String stream, E event) {
         String message = events.toMessage(event);
-        JsonObject own = EventFields.parse(message).orElseThrow(() -> new IllegalArgumentException("The mapper wrote no valid JSON object for " + event.getClass().getName()));
+        JsonObject own = EventFields.parse(message)
+                .orElseThrow(() -> new IllegalArgumentException("The mapper wrote no valid JSON object for "
+                        + event.getClass().getName()));
         Optional<HandlerScope> scope = HandlerScope.current();
         long nowMs = System.currentTimeMillis();
         Map<String, String> fields = new TreeMap<>();
-        fields.put(EventFields.ID, scope.map(handler -> handler.nextId(stream, own.getString("type", ""))).orElseGet(() -> EventKeys.fresh(nowMs)).toString());
+        fields.put(
+                EventFields.ID,
+                scope.map(handler -> handler.nextId(stream, own.getString("type", "")))
+                        .orElseGet(() -> EventKeys.fresh(nowMs))
+                        .toString());
         fields.put(EventFields.TIME, Instant.ofEpochMilli(nowMs).toString());
         tracing.traceparent()
                 .filter(EventFields::isTraceparent)
                 .or(() -> scope.flatMap(HandlerScope::traceparent))
                 .ifPresent(span -> fields.put(EventFields.TRACE, span));
-        execute("INSERT INTO ${table} (stream, message) VALUES (?, ?)", stream, EventFields.adding(message, own, event.getClass(), fields));
+        execute(
+                "INSERT INTO ${table} (stream, message) VALUES (?, ?)",
+                stream,
+                EventFields.adding(message, own, event.getClass(), fields));
     }
 
     /** Erases what a stream contains so far, in the log and in the outbox, if and when the transaction commits. */
     public void erase(String stream, String reason) {
         execute("SELECT ${table_erase}(?, ?)", stream, Objects.requireNonNull(reason, "reason"));
-HandlerScope.current().ifPresent(scope -> scope.noteErasure(stream));
+        HandlerScope.current().ifPresent(scope -> scope.noteErasure(stream));
     }
 
     private void execute(String sql, String stream, String text) {
@@ -92,7 +105,8 @@ HandlerScope.current().ifPresent(scope -> scope.noteErasure(stream));
             });
         } catch (SQLException e) {
             Exception cause = TableFailures.isOfSetup(e) ? TableFailures.of("outbox", schema, e) : e;
-            throw new IllegalStateException("Cannot write to the outbox: " + (cause == e ? Database.cause(e) : cause.getMessage()), cause);
+            throw new IllegalStateException(
+                    "Cannot write to the outbox: " + (cause == e ? Database.cause(e) : cause.getMessage()), cause);
         }
     }
 }

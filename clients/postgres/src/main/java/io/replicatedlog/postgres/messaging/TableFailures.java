@@ -23,8 +23,10 @@ final class TableFailures {
         }
         String remedy = "42501".equals(failure.getSQLState())
                 ? "Grant the privileges that docs/develop/inbox.md lists"
-                : "Unless a restore is running, run the SQL of \"replicated-log " + kind + (kind.equals(schema.table()) ? "" : " --table " + schema.table())
+                : "Unless a restore is running, run the SQL of \"replicated-log " + kind
+                        + (kind.equals(schema.table()) ? "" : " --table " + schema.table())
                         + " --print-schema\" in a migration, or set replicatedlog." + kind + ".create=true";
-        return new HandlerUnavailableException("the " + kind + " cannot use its tables: " + cause + ". " + remedy, failure);
+        return new HandlerUnavailableException(
+                "the " + kind + " cannot use its tables: " + cause + ". " + remedy, failure);
     }
 }

@@ -1,9 +1,9 @@
 package io.replicatedlog.postgres.messaging;
 
-import java.util.Map;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,18 +21,33 @@ class EventFieldsTest {
             {"of":{"eventId":"}"}}  | {"of":{"eventId":"}"},"eventId":"new"}
             """)
     void shouldAddOnlyTheFieldsThatAnEventLacks(String message, String expected) {
-        assertThat(EventFields.adding(message, EventFields.parse(message).orElseThrow(), Concert.class, Map.of("eventId", "new", "eventTime", "now")))
+        assertThat(EventFields.adding(
+                        message,
+                        EventFields.parse(message).orElseThrow(),
+                        Concert.class,
+                        Map.of("eventId", "new", "eventTime", "now")))
                 .isEqualTo(expected);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "eventId", "[1]", "{\"id\":1}", "{\"eventId\":null}", "{\"eventId\":\" \"}", "{\"of\":{\"eventId\":1}}", "{\"eventId\":1"})
+    @ValueSource(
+            strings = {
+                "",
+                "eventId",
+                "[1]",
+                "{\"id\":1}",
+                "{\"eventId\":null}",
+                "{\"eventId\":\" \"}",
+                "{\"of\":{\"eventId\":1}}",
+                "{\"eventId\":1"
+            })
     void shouldFindNoId(String message) {
         assertThat(EventFields.valueIn(message, "eventId")).isEmpty();
     }
 
     @Test
     void shouldPassNoInvalidTraceOn() {
-        assertThat(EventFields.traceparentIn("{\"traceparent\":\"00-\\\"-01\"}")).isEmpty();
+        assertThat(EventFields.traceparentIn("{\"traceparent\":\"00-\\\"-01\"}"))
+                .isEmpty();
     }
 }

@@ -22,7 +22,8 @@ class OpenTelemetryTracingTest {
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
     private static final String WRITER = "b7ad6b7169203331";
 
-    private final Tracing tracing = new OpenTelemetryTracing(OpenTelemetrySdk.builder().build());
+    private final Tracing tracing =
+            new OpenTelemetryTracing(OpenTelemetrySdk.builder().build());
     private final List<ReadableSpan> spans = new ArrayList<>();
 
     @ParameterizedTest
@@ -32,7 +33,11 @@ class OpenTelemetryTracingTest {
 
         tracing.inSpan("billing", event(flags), any -> tracing.traceparent().ifPresent(passedOn::add));
 
-        assertThat(passedOn).singleElement().asString().matches("00-" + TRACE + "-.{16}-" + flags).doesNotContain(WRITER);
+        assertThat(passedOn)
+                .singleElement()
+                .asString()
+                .matches("00-" + TRACE + "-.{16}-" + flags)
+                .doesNotContain(WRITER);
         assertThat(tracing.traceparent()).isEmpty();
     }
 
@@ -41,9 +46,10 @@ class OpenTelemetryTracingTest {
         IOException failure = new IOException("Ada cannot pay");
 
         assertThatThrownBy(() -> tracing.inSpan("billing", event("01"), any -> {
-            spans.add((ReadableSpan) Span.current());
-            throw failure;
-        })).isSameAs(failure);
+                    spans.add((ReadableSpan) Span.current());
+                    throw failure;
+                }))
+                .isSameAs(failure);
 
         SpanData span = spans.get(0).toSpanData();
         assertThat(span.hasEnded()).isTrue();
@@ -54,15 +60,25 @@ class OpenTelemetryTracingTest {
 
     @Test
     void shouldBeginANewTraceForAnInvalidParentEvenInsideAnotherSpan() throws Exception {
-        tracing.inSpan("outer", event("01"), outer -> tracing.inSpan("billing", event("x"), any -> spans.add((ReadableSpan) Span.current())));
+        tracing.inSpan(
+                "outer",
+                event("01"),
+                outer -> tracing.inSpan("billing", event("x"), any -> spans.add((ReadableSpan) Span.current())));
 
         assertThat(spans.get(0).getParentSpanContext().isValid()).isFalse();
     }
 
     private static Delivery event(String flags) {
-        Map<String, Object> values = Map.of("stream", "order-1", "offset", 7L,
-                "message", "{\"traceparent\":\"00-%s-%s-%s\"}".formatted(TRACE, WRITER, flags));
-        return (Delivery) Proxy.newProxyInstance(Delivery.class.getClassLoader(), new Class<?>[] {Delivery.class},
+        Map<String, Object> values = Map.of(
+                "stream",
+                "order-1",
+                "offset",
+                7L,
+                "message",
+                "{\"traceparent\":\"00-%s-%s-%s\"}".formatted(TRACE, WRITER, flags));
+        return (Delivery) Proxy.newProxyInstance(
+                Delivery.class.getClassLoader(),
+                new Class<?>[] {Delivery.class},
                 (proxy, method, arguments) -> values.get(method.getName()));
     }
 }

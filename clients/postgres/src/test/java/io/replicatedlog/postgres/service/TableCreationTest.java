@@ -46,11 +46,17 @@ class TableCreationTest {
     }
 
     private void start(Callable<Connection> connections) {
-        Map<String, String> values = Map.of("replicatedlog.inbox.create", "true", "replicatedlog.inbox.data-source", "books");
-        new ServiceJobs(ServiceSettings.of(name -> Optional.ofNullable(values.get(name)), values.keySet()),
-                name -> (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {DataSource.class}, (pool, method, arguments) -> {
-                    borrowed.add(name);
-                    return connections.call();
-                })).start();
+        Map<String, String> values =
+                Map.of("replicatedlog.inbox.create", "true", "replicatedlog.inbox.data-source", "books");
+        new ServiceJobs(
+                        ServiceSettings.of(name -> Optional.ofNullable(values.get(name)), values.keySet()),
+                        name -> (DataSource) Proxy.newProxyInstance(
+                                getClass().getClassLoader(),
+                                new Class<?>[] {DataSource.class},
+                                (pool, method, arguments) -> {
+                                    borrowed.add(name);
+                                    return connections.call();
+                                }))
+                .start();
     }
 }
