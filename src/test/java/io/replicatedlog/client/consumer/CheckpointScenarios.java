@@ -239,7 +239,7 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
         }
 
         void handle(Delivery entry) {
-            attempt(() -> ((HeldClaim) rules.tenureOf(entry).orElseThrow().claim()).handleOnce(entry, () -> {}));
+            attempt(() -> ((HeldClaim) rules.tenureOf(entry).orElseThrow().claim()).handleOnce(entry, false, () -> {}));
         }
 
         boolean skips(Delivery entry) {

@@ -164,7 +164,7 @@ final class InboxSimulation implements SimulatedInstance.Network {
         try {
             if (!tenure.skips(attempt)) {
                 failIf(isDatabaseAway());
-                ((HeldClaim) tenure.claim()).handleOnce(attempt, () -> {
+                ((HeldClaim) tenure.claim()).handleOnce(attempt, instance.options.isParallel(), () -> {
                     if (hasFaults && hasBadEvents && random.nextInt(5) == 0) {
                         throw new IllegalArgumentException("a bad event");
                     }

@@ -122,7 +122,7 @@ final class SimulatedDatabase {
         }
 
         /** Runs the handler unless the event is a duplicate. An exception rolls the transaction back. */
-        void handleOnce(Delivery entry, Runnable handler) {
+        void handleOnce(Delivery entry, boolean isParallel, Runnable handler) {
             if (!rows().containsKey(entry.message())) {
                 isLost |= !proves(Stream.of(entry.stream(), ANY_STREAM)
                         .map(lastByStream::get)
@@ -140,8 +140,7 @@ final class SimulatedDatabase {
                                 new EntryMark(entry.offset(), entry.timestamp()),
                                 entry.generation() < 0));
                 commit(rows);
-                lastByStream.put(entry.stream(), entry.message());
-                lastByStream.put(ANY_STREAM, entry.message());
+                lastByStream.put(isParallel ? entry.stream() : ANY_STREAM, entry.message());
             }
             sinceCheckpoint.add(entry.message());
         }

@@ -32,6 +32,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The inbox and the typed outbox with plain JDBC. {@code JavaServicesIT} adds the frameworks, and kills real processes. */
 class InboxIT extends BesideDatabase {
@@ -134,13 +136,14 @@ class InboxIT extends BesideDatabase {
     }
 
     /** As after a failover to a lagging standby, the last commit is gone while the checkpoint is still the newest one. */
-    @Test
-    void shouldLetNoEventOvertakeALostCommit() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 4})
+    void shouldLetNoEventOvertakeALostCommit(int parallel) {
         append("a");
         long lost = append("b");
         append("c");
         AtomicBoolean loses = new AtomicBoolean(true);
-        billing.inbox.consume("billing", "order-*", new ConsumerOptions(), entry -> {
+        billing.inbox.consume("billing", "order-*", new ConsumerOptions().parallel(parallel), entry -> {
             billing.save(entry.message());
             if (entry.offset() == lost && loses.getAndSet(false)) {
                 Postgres.run(

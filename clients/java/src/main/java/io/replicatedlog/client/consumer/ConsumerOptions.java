@@ -248,7 +248,8 @@ public final class ConsumerOptions {
         return values.parallel;
     }
 
-    boolean isParallel() {
+    /** Returns whether the consumer keeps the order only within each stream. */
+    public boolean isParallel() {
         return values.parallel > 1;
     }
 

@@ -144,7 +144,8 @@ public final class Inbox {
     private ConsumerOptions withCheckpoints(String name, ConsumerOptions options) {
         return options.outageOnJdbc()
                 .outageOnLog()
-                .checkpointsIn(new InboxTable(transactions.dataSource(), setup.schema(), name, setup.creates()));
+                .checkpointsIn(new InboxTable(
+                        transactions.dataSource(), setup.schema(), name, options.isParallel(), setup.creates()));
     }
 
     private void handle(String name, Delivery entry, Transactions.Work handler) throws Exception {

@@ -29,17 +29,16 @@ import java.util.stream.Stream;
  */
 final class InboxClaim implements CheckpointStore.Claim {
 
-    /** Neither is a valid stream name. */
-    private static final String ANY_STREAM = "*";
-
-    private static final String ERASURES = "*erasures";
+    /** The lane of entries that all later ones follow. It is not a valid stream name. */
+    private static final String COMMON_LANE = "*";
 
     private final InboxTable table;
     private final int lockKey;
     private final int claim;
+    private final boolean isParallel;
 
     private final Set<UUID> sinceCheckpoint = new HashSet<>();
-    private final Map<String, UUID> lastByStream = new HashMap<>();
+    private final Map<String, UUID> lastByLane = new HashMap<>();
 
     /** The keys whose commit was attempted and is not confirmed. A retry may find that it has succeeded. */
     private final Set<UUID> committing = ConcurrentHashMap.newKeySet();
@@ -52,10 +51,11 @@ final class InboxClaim implements CheckpointStore.Claim {
 
     private volatile boolean isLost;
 
-    InboxClaim(InboxTable table, int lockKey, int claim) {
+    InboxClaim(InboxTable table, int lockKey, int claim, boolean isParallel) {
         this.table = table;
         this.lockKey = lockKey;
         this.claim = claim;
+        this.isParallel = isParallel;
     }
 
     @Override
@@ -133,8 +133,8 @@ final class InboxClaim implements CheckpointStore.Claim {
 
     private synchronized Proof proofBefore(Delivery entry) {
         Set<UUID> keys = new HashSet<>();
-        for (String stream : List.of(entry.stream(), ANY_STREAM, ERASURES)) {
-            Optional.ofNullable(lastByStream.get(stream)).ifPresent(keys::add);
+        for (String lane : List.of(entry.stream(), COMMON_LANE)) {
+            Optional.ofNullable(lastByLane.get(lane)).ifPresent(keys::add);
         }
         return new Proof(lockKey, claim, storedSerial, keys);
     }
@@ -142,8 +142,7 @@ final class InboxClaim implements CheckpointStore.Claim {
     private synchronized void committed(Delivery entry, UUID key, boolean isNew) {
         sinceCheckpoint.add(key);
         if (isNew) { // an older row says nothing about the commits since
-            lastByStream.put(entry.erasure() ? ERASURES : entry.stream(), key);
-            lastByStream.put(ANY_STREAM, key);
+            lastByLane.put(isParallel && !entry.erasure() ? entry.stream() : COMMON_LANE, key);
         }
     }
 
@@ -165,7 +164,7 @@ final class InboxClaim implements CheckpointStore.Claim {
     private synchronized void stored(Set<UUID> keys) {
         storedSerial = sentSerial;
         sinceCheckpoint.removeAll(keys);
-        lastByStream.values().removeIf(keys::contains);
+        lastByLane.values().removeIf(keys::contains);
     }
 
     @Override

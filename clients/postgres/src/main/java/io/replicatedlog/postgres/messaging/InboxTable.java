@@ -29,7 +29,7 @@ final class InboxTable implements CheckpointStore {
             s.consumer = ? AND s.claim = ? AND s.serial >= ?
             AND (SELECT count(*) FROM ${table} i WHERE i.event_key = ANY (?::text[]::uuid[]) AND i.consumer = s.consumer) = ?""";
 
-    /** The same check for at most three keys. The advisory lock blocks nobody: it labels the transaction for {@link #endRivals}. */
+    /** The same check for at most two keys. The advisory lock blocks nobody: it labels the transaction for {@link #endRivals}. */
     private static final String RECORD = """
             INSERT INTO ${table} (event_key, log_offset, log_time, without_id, consumer)
             SELECT ?, ?, ?, ?, consumer FROM ${table_state} s
@@ -42,6 +42,7 @@ final class InboxTable implements CheckpointStore {
     private final DataSource pool;
     private final Schema schema;
     private final String consumer;
+    private final boolean isParallel;
 
     /** {@link #RECORD} for each number of keys. */
     private final List<String> recordSql;
@@ -57,12 +58,13 @@ final class InboxTable implements CheckpointStore {
     /** The row for one event. */
     record Row(UUID key, long offset, long timestamp, boolean isWithoutId) {}
 
-    InboxTable(DataSource pool, Schema schema, String consumer, boolean creates) {
+    InboxTable(DataSource pool, Schema schema, String consumer, boolean isParallel, boolean creates) {
         this.pool = pool;
         this.schema = schema;
         this.consumer = consumer;
+        this.isParallel = isParallel;
         this.mustCreate = creates;
-        this.recordSql = Stream.of(0, 1, 2, 3)
+        this.recordSql = Stream.of(0, 1, 2)
                 .map(keys -> schema.sql(RECORD.formatted(HAS_KEY.repeat(keys))))
                 .toList();
     }
@@ -113,7 +115,7 @@ final class InboxTable implements CheckpointStore {
                         checkpoint,
                         consumer);
         endRivals(claim);
-        return lockKey.map(key -> new InboxClaim(this, key, claim));
+        return lockKey.map(key -> new InboxClaim(this, key, claim, isParallel));
     }
 
     /** A paused predecessor's open transaction would block its event for as long as the pause lasts. Only the login role may end it. */
