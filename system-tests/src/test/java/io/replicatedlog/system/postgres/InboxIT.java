@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.MessagingSettings;
 import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.postgres.messaging.Tracing;
 import io.replicatedlog.postgres.messaging.Transactions;
@@ -24,6 +26,8 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -343,12 +347,14 @@ class InboxIT extends BesideDatabase {
         awaitPosition("billing", append("handled before there was an inbox"));
         plain.close();
         db.sql("DROP TABLE inbox, inbox_state");
-        billing.inbox
-                .creatingTables()
-                .idField("n")
+        Map<String, String> values =
+                Map.of("replicatedlog.inbox.create", "true", "replicatedlog.consumer.billing.id-field", "n, m");
+        ServiceSettings settings = ServiceSettings.of(name -> Optional.ofNullable(values.get(name)), values.keySet());
+        new MessagingSettings(settings, billing.log, any -> billing.transactions, Tracing.NONE)
+                .inboxOf("billing")
                 .consume("billing", "order-*", QUICK, entry -> billing.save(entry.message()));
         long old = append("{\"n\":1}");
-        append("\uFEFF{\"n\":1}\r\n");
+        append("\uFEFF{\"m\":1}\r\n");
         long again = append("b");
         awaitPosition("billing", again);
         soon().until(() -> Long.parseLong(db.one("SELECT next_offset FROM inbox_state")) > again);

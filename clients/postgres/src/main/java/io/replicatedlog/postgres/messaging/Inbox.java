@@ -10,6 +10,7 @@ import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.client.service.ConsumerSettings;
 import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.postgres.Schema;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -31,7 +32,8 @@ public final class Inbox {
     private final Setup setup;
 
     /** @param consumers the settings below {@code replicatedlog.consumer} */
-    private record Setup(Schema schema, boolean creates, String idField, Tracing tracing, ServiceSettings consumers) {}
+    private record Setup(
+            Schema schema, boolean creates, List<String> idFields, Tracing tracing, ServiceSettings consumers) {}
 
     /** Uses the table {@code inbox} and the field {@code eventId}. Opens no connection. */
     public Inbox(LogClient log, Transactions transactions) {
@@ -42,7 +44,7 @@ public final class Inbox {
         this(
                 log,
                 transactions,
-                new Setup(new Schema("inbox", "inbox"), false, EventFields.ID, Tracing.NONE, consumers));
+                new Setup(new Schema("inbox", "inbox"), false, List.of(EventFields.ID), Tracing.NONE, consumers));
     }
 
     private Inbox(LogClient log, Transactions transactions, Setup setup) {
@@ -59,7 +61,7 @@ public final class Inbox {
                 new Setup(
                         new Schema("inbox", name),
                         setup.creates(),
-                        setup.idField(),
+                        setup.idFields(),
                         setup.tracing(),
                         setup.consumers()));
     }
@@ -69,20 +71,15 @@ public final class Inbox {
         return new Inbox(
                 log,
                 transactions,
-                new Setup(setup.schema(), true, setup.idField(), setup.tracing(), setup.consumers()));
+                new Setup(setup.schema(), true, setup.idFields(), setup.tracing(), setup.consumers()));
     }
 
-    /** Reads the event id from another top-level field. Two events of a stream with the same value count as one. */
-    public Inbox idField(String name) {
+    /** Reads the event id from the first of these top-level fields that an event has. Two events of a stream with the same value count as one. */
+    public Inbox idField(String... names) {
         return new Inbox(
                 log,
                 transactions,
-                new Setup(
-                        setup.schema(),
-                        setup.creates(),
-                        Objects.requireNonNull(name),
-                        setup.tracing(),
-                        setup.consumers()));
+                new Setup(setup.schema(), setup.creates(), List.of(names), setup.tracing(), setup.consumers()));
     }
 
     /** Runs each transaction in a span that continues the event's trace. */
@@ -93,7 +90,7 @@ public final class Inbox {
                 new Setup(
                         setup.schema(),
                         setup.creates(),
-                        setup.idField(),
+                        setup.idFields(),
                         Objects.requireNonNull(tracing),
                         setup.consumers()));
     }
@@ -116,7 +113,7 @@ public final class Inbox {
     Inbox configuredFor(String consumer) {
         return setup.consumers()
                 .group(consumer)
-                .optional("id-field", this::idField)
+                .optional("id-field", names -> idField(names.split("\\s*,\\s*")))
                 .orElse(this);
     }
 
@@ -149,8 +146,11 @@ public final class Inbox {
     }
 
     private void handle(String name, Delivery entry, Transactions.Work handler) throws Exception {
-        Optional<String> id =
-                entry.erasure() ? Optional.empty() : EventFields.valueIn(entry.message(), setup.idField());
+        Optional<String> id = entry.erasure()
+                ? Optional.empty()
+                : setup.idFields().stream()
+                        .flatMap(field -> EventFields.valueIn(entry.message(), field).stream())
+                        .findFirst();
         UUID key = id.map(text -> EventKeys.ofId(entry.stream(), text))
                 .orElseGet(() -> EventKeys.ofEntry(entry.offset(), entry.timestamp()));
         // An erasure that is repeated after a restore of the log is a new one, and raises no doubt.
