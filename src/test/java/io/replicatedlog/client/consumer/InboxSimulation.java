@@ -201,7 +201,7 @@ final class InboxSimulation implements SimulatedInstance.Network {
 
     private void maybeBlock() {
         if (hasSlowCalls && !isInSlowCall && isRare()) {
-            isInSlowCall = true;
+            isInSlowCall = true; // NOPMD: the steps that run meanwhile read it
             time.pass(random.nextInt(random.nextBoolean() ? 400 : 3 * LEASE_MS));
             isInSlowCall = false;
         }
