@@ -60,7 +60,10 @@ public final class PublicApi {
             lines.add(name + " is one of " + names(type.getPermittedSubclasses())); // a switch names them all
         }
         if (isExtensible(type)) {
-            lines.add(name + " can be extended, and leaves open " + leftOpen(type));
+            // A new annotation element with a default breaks no use of the annotation.
+            Stream.of(leftOpen(type, true), leftOpen(type, false))
+                    .distinct()
+                    .forEach(open -> lines.add(name + " can be extended, and leaves open " + open));
         }
         Stream.of(type.getDeclaredConstructors())
                 .filter(constructor -> isUsable(type, constructor))
@@ -109,9 +112,10 @@ public final class PublicApi {
     }
 
     /** The abstract methods, which a subclass must implement. */
-    private static List<String> leftOpen(Class<?> type) {
+    private static List<String> leftOpen(Class<?> type, boolean withOptionalElements) {
         return Stream.of(type.getMethods())
                 .filter(method -> Modifier.isAbstract(method.getModifiers()))
+                .filter(method -> withOptionalElements || method.getDefaultValue() == null)
                 .map(Method::getName)
                 .sorted()
                 .toList();
