@@ -64,10 +64,17 @@ final class MicrometerTracing implements Tracing {
         try (scope) {
             handler.handle(entry);
         } catch (Exception | Error e) {
-            span.error(e);
+            span.tag("error.type", e.getClass().getName()).error(withoutMessage(e));
             throw e;
         } finally {
             span.end();
         }
+    }
+
+    /** A message, or that of a cause, may quote the event, and no erasure reaches a tracing backend. */
+    private static Throwable withoutMessage(Throwable failure) {
+        Throwable redacted = new Exception(failure.getClass().getName());
+        redacted.setStackTrace(failure.getStackTrace());
+        return redacted;
     }
 }

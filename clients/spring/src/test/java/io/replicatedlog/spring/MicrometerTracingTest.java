@@ -1,7 +1,11 @@
 package io.replicatedlog.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import brave.handler.MutableSpan;
+import brave.handler.SpanHandler;
+import brave.propagation.TraceContext;
 import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.brave.bridge.BraveCurrentTraceContext;
 import io.micrometer.tracing.brave.bridge.BraveTracer;
@@ -14,6 +18,7 @@ import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -36,6 +41,35 @@ class MicrometerTracingTest {
         try (SdkTracerProvider spans = SdkTracerProvider.builder().build()) {
             assertContinues(new OtelTracer(spans.get("test"), new OtelCurrentTraceContext(), event -> {}), flags);
         }
+    }
+
+    @Test
+    void shouldMarkAFailureWithoutQuotingTheEvent() {
+        List<MutableSpan> ended = new ArrayList<>();
+        SpanHandler collector = new SpanHandler() {
+            @Override
+            public boolean end(TraceContext context, MutableSpan span, Cause cause) {
+                return ended.add(span);
+            }
+        };
+        Exception failure = new IllegalStateException("Alice", new IllegalArgumentException("Alice"));
+        try (brave.Tracing spans =
+                brave.Tracing.newBuilder().addSpanHandler(collector).build()) {
+            Tracing tracing = new MicrometerTracing(
+                    new BraveTracer(spans.tracer(), new BraveCurrentTraceContext(spans.currentTraceContext())));
+            assertThatThrownBy(() -> tracing.inSpan("billing", entry("Alice"), any -> {
+                        throw failure;
+                    }))
+                    .isSameAs(failure);
+        }
+
+        assertThat(ended).singleElement().satisfies(span -> {
+            assertThat(span.tags()).containsEntry("error.type", "java.lang.IllegalStateException");
+            assertThat(span.toString()).doesNotContain("Alice");
+            assertThat(span.error())
+                    .hasMessage("java.lang.IllegalStateException")
+                    .hasNoCause();
+        });
     }
 
     private static void assertContinues(Tracer tracer, String flags) throws Exception {
