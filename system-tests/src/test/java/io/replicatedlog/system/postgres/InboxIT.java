@@ -315,6 +315,20 @@ class InboxIT extends BesideDatabase {
     }
 
     @Test
+    void shouldFailASecondTransactionOfAHandlerWhoseErrorWasCaught() {
+        JdbcTransactions second = new JdbcTransactions(billing.transactions.dataSource());
+        long last = append("swallows");
+        billing.inbox.consume("billing", "order-*", QUICK.attempts(1), entry -> {
+            billing.save(entry.message());
+            second.run(() -> catchThrowable(() -> Postgres.run(second.connection(), "SELECT 1 / 0")));
+        });
+
+        awaitPosition("billing", last);
+        assertThat(billing.effects()).isEmpty();
+        assertThat(log.messages("failed:billing")).singleElement().asString().contains("transaction is aborted");
+    }
+
+    @Test
     void shouldEraseAgainInARestoredDatabase() throws Exception {
         Outbox<Billed> outbox = billing.startOutbox(Billed.class);
         billing.inbox.consume("billing", "order-*", QUICK.withErasures().parallel(2), entry -> {

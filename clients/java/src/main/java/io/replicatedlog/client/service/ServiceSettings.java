@@ -153,7 +153,8 @@ public final class ServiceSettings {
         return plain(one).equals(plain(other));
     }
 
-    static String[] list(String value) {
+    /** Splits a comma-separated value. */
+    public static String[] list(String value) {
         return value.split("\\s*,\\s*");
     }
 

@@ -17,17 +17,24 @@ final class HandlerScope {
     private final String consumer;
     private final UUID key;
     private final Delivery entry;
+    private final Transactions transactions;
     private final Map<List<String>, Integer> written = new HashMap<>();
     private final Set<String> erased = new HashSet<>();
 
-    HandlerScope(String consumer, UUID key, Delivery entry) {
+    HandlerScope(String consumer, UUID key, Delivery entry, Transactions transactions) {
         this.consumer = consumer;
         this.key = key;
         this.entry = entry;
+        this.transactions = transactions;
     }
 
     static Optional<HandlerScope> current() {
         return Optional.ofNullable(CURRENT.get());
+    }
+
+    /** Returns whether the calling thread's inbox records its event in one of these transactions. */
+    static boolean isRecordedIn(Transactions candidate) {
+        return current().filter(scope -> scope.transactions.equals(candidate)).isPresent();
     }
 
     void run(Transactions.Work work) throws Exception {

@@ -113,7 +113,7 @@ public final class Inbox {
     Inbox configuredFor(String consumer) {
         return setup.consumers()
                 .group(consumer)
-                .optional("id-field", names -> idField(names.split("\\s*,\\s*")))
+                .optional("id-field", names -> idField(ServiceSettings.list(names)))
                 .orElse(this);
     }
 
@@ -162,7 +162,7 @@ public final class Inbox {
                 .inSpan(
                         name,
                         entry,
-                        any -> new HandlerScope(name, key, entry)
+                        any -> new HandlerScope(name, key, entry, transactions)
                                 .run(() -> claim.handleOnce(entry, row, transactions, handler)));
     }
 }

@@ -15,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -39,9 +38,7 @@ final class InboxClaim implements CheckpointStore.Claim {
 
     private final Set<UUID> sinceCheckpoint = new HashSet<>();
     private final Map<String, UUID> lastByLane = new HashMap<>();
-
-    /** The keys whose commit was attempted and is not confirmed. A retry may find that it has succeeded. */
-    private final Set<UUID> committing = ConcurrentHashMap.newKeySet();
+    private final UnconfirmedCommits commits = new UnconfirmedCommits();
 
     /** The serial number of the last checkpoint that is known to be stored. */
     private long storedSerial;
@@ -74,13 +71,13 @@ final class InboxClaim implements CheckpointStore.Claim {
                     if (table.hasLostWork()) {
                         requireOpen(transactions, row);
                     }
-                    committing.add(row.key());
+                    commits.attempt(row.key());
                 }
             });
         } catch (Exception e) {
             throw duplicate.get() == null ? beforeHandler(e) : e;
         }
-        committed(entry, duplicate.get().orElse(row.key()), committing.remove(row.key()));
+        committed(entry, duplicate.get().orElse(row.key()), commits.confirm(row.key()));
     }
 
     /** The event cannot be the cause, so it must not become a dead letter. */

@@ -36,7 +36,7 @@ public final class JdbcTransactions implements Transactions {
             try {
                 current.set(guarded(connection));
                 work.run();
-                if (HandlerScope.current().isEmpty()) { // the inbox notices a lost commit without this round trip
+                if (!HandlerScope.isRecordedIn(this)) { // the inbox notices a lost commit without this round trip
                     requireNotAborted(connection);
                 }
                 connection.commit();

@@ -29,7 +29,7 @@ class EventKeysTest {
     }
 
     private static List<UUID> idsFor(UUID cause, String... streams) {
-        HandlerScope scope = new HandlerScope("billing", cause, null);
+        HandlerScope scope = new HandlerScope("billing", cause, null, null);
         return Stream.of(streams).map(stream -> scope.nextId(stream, "billed")).toList();
     }
 }
