@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.logging.Logger;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.CommandLineRunner;
@@ -22,8 +21,6 @@ import org.springframework.context.event.ContextClosedEvent;
 
 /** Runs listeners and jobs between the start of all beans and the end of the first one. It can start again after a stop. Thread-safe. */
 final class LogLifecycle implements SmartLifecycle, ApplicationListener<ApplicationEvent> {
-    private static final Logger LOG = Logger.getLogger(LogListener.class.getName());
-
     /** The most that a consumer accepts. */
     private static final long MAX_CLOSE_TIMEOUT_MS = Duration.ofHours(1).toMillis();
 
@@ -85,15 +82,6 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         }
     }
 
-    /** A runner may start consumers on an injected inbox, and other code may do so even later. */
-    private void warnOfUnusedSettings() {
-        try {
-            settings.group("consumer").refuseUnknown();
-        } catch (IllegalArgumentException e) {
-            LOG.warning(e.getMessage());
-        }
-    }
-
     synchronized void pause() {
         isPaused |= isRunning();
         stop();
@@ -122,7 +110,8 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
                 && beans.equals(closed.getApplicationContext().getAutowireCapableBeanFactory())) {
             running.ifPresent(parts -> parts.log().closeConsumers());
         } else if (event instanceof ApplicationReadyEvent && isRunning()) {
-            warnOfUnusedSettings();
+            // Only a warning, because a runner or later code may start consumers on an injected inbox.
+            settings.group("consumer").warnOfUnknown();
         }
     }
 

@@ -9,7 +9,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.enterprise.inject.spi.BeanManager;
 import jakarta.inject.Inject;
-import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 
 /**
@@ -61,11 +60,7 @@ public class LogClientProducer {
                 .executor(executor)
                 .mappers(new ApplicationBeans(beans)::mapperFor)
                 .build();
-        try {
-            settings.group("client").refuseUnknown();
-        } catch (IllegalArgumentException e) { // earlier releases have allowed an application its own settings there
-            Logger.getLogger(LogClientProducer.class.getName()).warning(e.getMessage());
-        }
+        settings.group("client").warnOfUnknown(); // earlier releases allowed an application its own settings there
     }
 
     @PreDestroy
