@@ -105,6 +105,12 @@ fi
 JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_ARGS-}"
 JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
 
+# A request runs through so much code that the processor often misses its cache of page addresses. Huge pages avoid that.
+# Java would warn if the system has none.
+if grep -qsE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
+  JVM_ARGS="-XX:+UseTransparentHugePages $JVM_ARGS"
+fi
+
 # Java refuses an operator's maximum that is below the minimum of jvm.options.
 case $JVM_ARGS in *-XX:MaxHeapFreeRatio=*) JVM_ARGS="-XX:MinHeapFreeRatio=0 $JVM_ARGS" ;; esac
 

@@ -45,7 +45,8 @@ class ShippedStartIT {
     @Test
     void shouldStartWithCachesAtFirstAndAfterAKillWithOtherSettings() throws IOException {
         assertStarts(0, true);
-        assertThat(jcmd("VM.command_line")).contains("-XX:FreqInlineSize=70").doesNotContain("-javaagent");
+        assertThat(jcmd("VM.command_line")).contains("-XX:FreqInlineSize=120").doesNotContain("-javaagent");
+        assertThat(jcmd("VM.flags").contains("-XX:+UseTransparentHugePages")).isEqualTo(systemHasHugePages());
         assertThat(node.log()).doesNotContain("CompileCommand", "has no effect");
         assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/environ")))
                 .contains("UPDATE_TRIGGER=disabled");
@@ -56,16 +57,21 @@ class ShippedStartIT {
         node.kill();
         node.configure(Map.of(
                 "JVM_ARGS",
-                "-XX:FreqInlineSize=99 -XX:MaxHeapFreeRatio=20",
+                "-XX:FreqInlineSize=99 -XX:MaxHeapFreeRatio=20 -XX:-UseTransparentHugePages",
                 "ACCESS_LOG",
                 "true",
                 "REPLICATEDLOG_WARM_UP",
                 "on"));
 
         assertStarts(1, true);
-        assertThat(jcmd("VM.flags")).contains("-XX:FreqInlineSize=99");
+        assertThat(jcmd("VM.flags")).contains("-XX:FreqInlineSize=99").doesNotContain("-XX:+UseTransparentHugePages");
         assertThat(node.log()).containsOnlyOnce("replicatedlog.warm-up has no effect");
         await().until(() -> hasContent("access.log"));
+    }
+
+    private static boolean systemHasHugePages() throws IOException {
+        Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
+        return Files.exists(mode) && !Files.readString(mode).contains("[never]");
     }
 
     @Test
