@@ -60,6 +60,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -122,6 +123,7 @@ public final class ReplicatedLogNode {
      *
      * @param logIds draws the id of a log that this node creates
      * @param maxGatherNs how long a call or a force may wait for more entries, in nanoseconds
+     * @param hasBacklog whether requests queue for one of the server's threads
      * @param keysMs how often a node looks for the idempotency keys and the erasures among new entries, in milliseconds
      * @param retentionMs how often the log is trimmed to what the configuration keeps, in milliseconds
      */
@@ -132,6 +134,7 @@ public final class ReplicatedLogNode {
             RandomGenerator random,
             Supplier<UUID> logIds,
             long maxGatherNs,
+            BooleanSupplier hasBacklog,
             long keysMs,
             long retentionMs) {}
 
@@ -430,6 +433,7 @@ public final class ReplicatedLogNode {
                 runtime.threads().disk(),
                 runtime.clock(),
                 runtime.maxGatherNs(),
+                runtime.hasBacklog(),
                 new GroupCommit.Listener() {
                     @Override
                     public void forced(long entries, long nanos) {

@@ -113,6 +113,7 @@ public class ReplicationBean {
                         new SecureRandom(), // thread-safe, and not seeded from a clock: epochs must not repeat
                         UUID::randomUUID,
                         MAX_GATHER_NS,
+                        threads::hasBacklog,
                         KEYS_MS,
                         RETENTION_MS),
                 tracing,

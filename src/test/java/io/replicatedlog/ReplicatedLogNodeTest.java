@@ -53,6 +53,7 @@ class ReplicatedLogNodeTest {
                     new Random(1),
                     () -> ID,
                     0,
+                    () -> false,
                     1,
                     1),
             Tracing.none(),

@@ -76,9 +76,10 @@ public class Forwarder {
      * request's thread has returned.
      */
     public static Map<String, List<String>> passedOn(HttpHeaders headers, List<String> names) {
+        Map<String, List<String>> given = headers.getRequestHeaders(); // each call of the proxy uses reflection
         Map<String, List<String>> passedOn = new LinkedHashMap<>();
         for (String name : names) {
-            List<String> values = headers.getRequestHeader(name);
+            List<String> values = given.get(name);
             if (values != null && !values.isEmpty()) {
                 passedOn.put(name, List.copyOf(values));
             }

@@ -2,6 +2,7 @@ package io.replicatedlog.primary;
 
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
 /**
  * Delays a step for a moment so that it covers more requests: a replicate call or a force costs nearly the same for one
@@ -18,7 +19,11 @@ final class BatchDelay {
     /** After a pause of this many longest waits, the clients of the previous step are not expected again. */
     private static final int PAUSE_WAITS = 20;
 
+    /** While requests queue for a thread, a step may wait this many times as long. */
+    private static final int BACKLOG_WAITS = 5;
+
     private final long mostNs;
+    private final BooleanSupplier hasBacklog;
     private final AtomicLong requests = new AtomicLong();
 
     /** The number of requests when the previous step started, and how many of them were new. */
@@ -34,7 +39,13 @@ final class BatchDelay {
 
     /** @param mostNs the longest wait, in nanoseconds */
     BatchDelay(long mostNs) {
+        this(mostNs, () -> false);
+    }
+
+    /** @param hasBacklog whether requests queue for a thread. An early step would only take the processor from them */
+    BatchDelay(long mostNs, BooleanSupplier hasBacklog) {
         this.mostNs = mostNs;
+        this.hasBacklog = hasBacklog;
     }
 
     /**
@@ -47,8 +58,9 @@ final class BatchDelay {
         wanted = covered + served;
         if (served > 1 && entries < ENOUGH && startNs - servedNs < PAUSE_WAITS * mostNs) {
             waiting = Thread.currentThread();
-            for (long waited = 0; waited < mostNs && requests.get() < wanted; waited = System.nanoTime() - startNs) {
-                LockSupport.parkNanos(this, mostNs - waited);
+            awaitRequests(startNs + mostNs);
+            for (int waits = 2; waits <= BACKLOG_WAITS && hasBacklog.getAsBoolean(); waits++) {
+                awaitRequests(startNs + waits * mostNs);
             }
             waiting = null;
         }
@@ -56,6 +68,14 @@ final class BatchDelay {
         served = now - covered;
         covered = now;
         servedNs = startNs;
+    }
+
+    private void awaitRequests(long untilNs) {
+        for (long left = untilNs - System.nanoTime();
+                left > 0 && requests.get() < wanted;
+                left = untilNs - System.nanoTime()) {
+            LockSupport.parkNanos(this, left);
+        }
     }
 
     /** Counts a request whose entries are in the log. */

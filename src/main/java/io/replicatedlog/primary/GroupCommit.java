@@ -5,6 +5,7 @@ import io.replicatedlog.log.StorageException;
 import io.replicatedlog.threads.WakeableTask;
 import io.replicatedlog.time.Clock;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes appended entries durable on the primary's own disk, while the replicators send them to the secondaries. One
@@ -33,13 +34,22 @@ public final class GroupCommit {
         boolean failed();
     }
 
-    /** @param maxGatherNs the longest delay of a force to cover more entries, in nanoseconds */
+    /**
+     * @param maxGatherNs the longest delay of a force to cover more entries, in nanoseconds
+     * @param hasBacklog whether requests queue for a thread, which extends that delay
+     */
     public GroupCommit(
-            Log log, PrimaryLog primaryLog, Executor executor, Clock clock, long maxGatherNs, Listener listener) {
+            Log log,
+            PrimaryLog primaryLog,
+            Executor executor,
+            Clock clock,
+            long maxGatherNs,
+            BooleanSupplier hasBacklog,
+            Listener listener) {
         this.log = log;
         this.primaryLog = primaryLog;
         this.clock = clock;
-        this.batchDelay = new BatchDelay(maxGatherNs);
+        this.batchDelay = new BatchDelay(maxGatherNs, hasBacklog);
         this.listener = listener;
         this.forces = new WakeableTask(executor, this::force);
     }

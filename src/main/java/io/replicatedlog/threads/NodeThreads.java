@@ -122,6 +122,11 @@ public class NodeThreads implements Executor, Scheduler {
         return serverPool;
     }
 
+    /** Returns whether a task waits for one of the server's threads. */
+    public boolean hasBacklog() {
+        return serverPool.filter(pool -> pool.get().getQueue().peek() != null).isPresent();
+    }
+
     @PreDestroy
     void stop() {
         bodies.shutdownNow();

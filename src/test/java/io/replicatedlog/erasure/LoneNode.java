@@ -92,6 +92,7 @@ abstract class LoneNode {
                         new Random(1),
                         UUID::randomUUID,
                         0,
+                        () -> false,
                         1_000,
                         5_000),
                 Tracing.none(),

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,28 @@ class BatchDelayTest {
         step(brief, 1, 1);
 
         assertThat(System.nanoTime() - start).isBetween(MILLISECONDS.toNanos(200), SECONDS.toNanos(10));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"no backlog, 0, 1, 1", "a backlog that ends, 2, 3, 3", "a lasting backlog, 1000, 5, 4"})
+    void shouldWaitLongerOnlyWhileRequestsQueue(String what, int busyLooks, int waits, int expectedLooks) {
+        AtomicInteger looks = new AtomicInteger();
+        BatchDelay brief = new BatchDelay(MILLISECONDS.toNanos(100), () -> looks.incrementAndGet() <= busyLooks);
+        step(brief, 50, 50);
+        long start = System.nanoTime();
+
+        step(brief, 1, 1);
+
+        assertThat(System.nanoTime() - start).isGreaterThanOrEqualTo(MILLISECONDS.toNanos(100L * waits));
+        assertThat(looks).hasValue(expectedLooks);
+    }
+
+    @Test
+    void shouldNotDelayASingleClientForABacklog() {
+        BatchDelay busy = new BatchDelay(MINUTES.toNanos(1), () -> true);
+        step(busy, 1, 1);
+
+        assertThat(CompletableFuture.runAsync(() -> step(busy, 1, 1))).succeedsWithin(10, SECONDS);
     }
 
     @Test

@@ -30,19 +30,20 @@ class GroupCommitTest {
     void start() throws IOException {
         log = new SegmentedLog(disk, new SegmentedLog.Limits(100_000, 0));
         node = new SamplePrimary(log).establish(FIRST);
-        groupCommit = new GroupCommit(log, node.primary, executor, node.time, 0, new GroupCommit.Listener() {
-            @Override
-            public void forced(long entries, long nanos) {
-                told.add("forced " + entries);
-            }
+        groupCommit =
+                new GroupCommit(log, node.primary, executor, node.time, 0, () -> false, new GroupCommit.Listener() {
+                    @Override
+                    public void forced(long entries, long nanos) {
+                        told.add("forced " + entries);
+                    }
 
-            @Override
-            public boolean failed() {
-                told.add("failed");
-                onFailure.run();
-                return worksAgain;
-            }
-        });
+                    @Override
+                    public boolean failed() {
+                        told.add("failed");
+                        onFailure.run();
+                        return worksAgain;
+                    }
+                });
     }
 
     @Test

@@ -75,6 +75,7 @@ final class NodeFactory {
                         run.random,
                         () -> new UUID(0, run.random.nextLong()),
                         0,
+                        () -> false,
                         run.pace.keysMs(),
                         run.pace.retentionMs()),
                 Tracing.none(),
