@@ -88,17 +88,14 @@ public class AppendResource {
     @Context
     private HttpHeaders headers;
 
-    @Context
-    private HttpServletRequest http;
-
     @POST
     @BodyFormats.Accepted
     @Reads(
             query = REDIRECT,
             headers = {IDEMPOTENCY_KEY, IDEMPOTENCY_SINCE, LogIds.HEADER, LastEntry.HEADER, HttpHeaders.IF_MATCH})
     @LimitedRoles(Scope.WRITES_SOME)
-    public CompletionStage<Response> append(InputStream body) throws IOException {
-        return decodeAndSubmit("", OptionalLong.empty(), body);
+    public CompletionStage<Response> append(@Context HttpServletRequest http, InputStream body) throws IOException {
+        return decodeAndSubmit("", OptionalLong.empty(), http, body);
     }
 
     /**
@@ -108,8 +105,8 @@ public class AppendResource {
      * @param stream the name in the URL; empty if there is none
      * @param expected of that stream, as in {@link AppendCondition#ofStream}
      */
-    CompletionStage<Response> decodeAndSubmit(String stream, OptionalLong expected, InputStream body)
-            throws IOException {
+    CompletionStage<Response> decodeAndSubmit(
+            String stream, OptionalLong expected, HttpServletRequest http, InputStream body) throws IOException {
         Sender sender = Sender.of(headers, http, access);
         UnaryOperator<String> query = uri.getQueryParameters()::getFirst;
         String path = path(stream, uri);

@@ -14,6 +14,7 @@ import io.replicatedlog.log.LastEntry;
 import jakarta.annotation.security.RolesAllowed;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -51,11 +52,12 @@ public class StreamAppendResource {
                 HttpHeaders.IF_NONE_MATCH
             })
     @LimitedRoles(Scope.WRITES_NAME)
-    public CompletionStage<Response> append(@PathParam("name") String name, InputStream body) throws IOException {
+    public CompletionStage<Response> append(
+            @PathParam("name") String name, @Context HttpServletRequest http, InputStream body) throws IOException {
         // Every node refuses an invalid condition or name at once.
         OptionalLong expected = AppendCondition.ofStream(
                 AppendResource.header(headers, HttpHeaders.IF_MATCH),
                 AppendResource.header(headers, HttpHeaders.IF_NONE_MATCH));
-        return log.decodeAndSubmit(StreamNames.require(name), expected, body);
+        return log.decodeAndSubmit(StreamNames.require(name), expected, http, body);
     }
 }
