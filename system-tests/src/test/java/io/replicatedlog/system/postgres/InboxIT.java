@@ -12,6 +12,7 @@ import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.JdbcTransactions;
 import io.replicatedlog.postgres.messaging.MessagingSettings;
 import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.postgres.messaging.Tracing;
