@@ -22,6 +22,7 @@ public final class ServiceJobs {
 
     /** Checks the settings, and starts no job. The parameters are those of {@link TableJob.Source#read}. */
     public ServiceJobs(ServiceSettings settings, Function<String, DataSource> pools) {
+        settings.warnOfMisspelledGroups(List.of("client", "consumer", "health", "inbox", "mirror", "outbox"));
         boolean hasJobs = settings.text("outbox.name").isPresent()
                 || !settings.group("mirror").groupsWith("streams").isEmpty();
         jobs = hasJobs ? source().read(settings, pools) : List.of();

@@ -1,6 +1,8 @@
 package io.replicatedlog.client.service;
 
 import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -132,6 +134,37 @@ public final class ServiceSettings {
     /** Logs each setting of this group that was not read so far. For groups in which an earlier release accepted any name. */
     public void warnOfUnknown() {
         unknown().forEach(Logger.getLogger(ServiceSettings.class.getName())::warning);
+    }
+
+    /** Logs each name whose group resembles one of these. Other names may belong to the command line, or to a node. */
+    void warnOfMisspelledGroups(List<String> groups) {
+        Pattern form = Pattern.compile(anySpelling(prefix) + "([a-z]+)[._].+");
+        Set<String> reported = new HashSet<>();
+        for (String name : names) {
+            Matcher parts = form.matcher(name);
+            String given = parts.matches() ? parts.group(1).toLowerCase(Locale.ROOT) : "";
+            for (String group : groups) {
+                if (isMisspelling(given, group) && reported.add(plain(name))) {
+                    Logger.getLogger(ServiceSettings.class.getName())
+                            .warning(name + " has no effect; did you mean a setting below " + nameOf(group) + "?");
+                }
+            }
+        }
+    }
+
+    /** Recognises a plural, two swapped letters, and one wrong, missing or extra letter. */
+    private static boolean isMisspelling(String given, String word) {
+        int at = Arrays.mismatch(given.toCharArray(), word.toCharArray());
+        if (at < 0) {
+            return false;
+        }
+        String before = Pattern.quote(word.substring(0, at));
+        String rest = word.substring(at);
+        if (rest.isEmpty()) {
+            return given.matches(before + "(.|es)");
+        }
+        String swapped = rest.length() < 2 ? rest : rest.substring(1, 2) + rest.charAt(0) + rest.substring(2);
+        return given.matches(before + "(." + rest + "|.?" + rest.substring(1) + "|" + swapped + ")");
     }
 
     private List<String> unknown() {

@@ -28,6 +28,12 @@ class ConfigValuesTest {
             replicatedlog.outbox.datasource=b                                           | replicatedlog.outbox.datasource
             replicatedlog.outbox.data_source=b                                          | replicatedlog.outbox.data_source
             replicatedlog.outbox.data-source=a REPLICATEDLOG_OUTBOX_DATASOURCE=b         | REPLICATEDLOG_OUTBOX_DATASOURCE
+            replicatedlog.consumers.billing.attempts=3                                  | replicatedlog.consumers.billing.attempts
+            replicatedlog.outbx.keep=3                                                  | replicatedlog.outbx.keep
+            replicatedlog.inboxes.table=3                                               | replicatedlog.inboxes.table
+            replicatedlog.cleint.nodes=3                                                | replicatedlog.cleint.nodes
+            replicatedlog.mirrer.a.streams=3                                            | replicatedlog.mirrer.a.streams
+            replicatedlog.heallth.readiness=3                                           | replicatedlog.heallth.readiness
             replicatedlog.inbox.tabel=b                                                 | replicatedlog.inbox.tabel
             replicatedlog.consumer.billing.atempts=3                                    | replicatedlog.consumer.billing.atempts
             replicatedlog.consumer.billing.leaseMs=3000                                 | replicatedlog.consumer.billing.leaseMs
@@ -43,6 +49,7 @@ class ConfigValuesTest {
     @CsvSource({
         "replicatedlog.outbox.name=${UNSET:}",
         "replicatedlog.outbox.name=",
+        "REPLICATEDLOG_URL=a REPLICATEDLOG_TOKEN_FILE=b REPLICATEDLOG_HEARTBEAT_MS=1 replicatedlog.test.url=c",
         "REPLICATEDLOG_OUTBOX_DATA_SOURCE=",
         "replicatedlog.outbox.data-source=a REPLICATEDLOG_OUTBOX_DATA_SOURCE=b",
         "REPLICATEDLOG_CONSUMER_BILLING_LEASE_MS=3000 replicatedlog.inbox.table=b",
