@@ -21,6 +21,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 class MicrometerTracingTest {
     private static final String TRACE = "00-1234567890abcdef1122334455667788-";
@@ -70,6 +72,25 @@ class MicrometerTracingTest {
                     .hasMessage("java.lang.IllegalStateException")
                     .hasNoCause();
         });
+    }
+
+    @Test
+    void shouldTraceUnlessTheApplicationDeclaresNone() {
+        try (SdkTracerProvider spans = SdkTracerProvider.builder().build()) {
+            ApplicationContextRunner application = new ApplicationContextRunner()
+                    .withConfiguration(AutoConfigurations.of(LogAutoConfiguration.class))
+                    .withPropertyValues("replicatedlog.client.nodes=http://127.0.0.1:1")
+                    .withBean(
+                            Tracer.class,
+                            () -> new OtelTracer(spans.get("test"), new OtelCurrentTraceContext(), event -> {}));
+
+            application.run(context ->
+                    assertThat(context.getBean(Messaging.class).tracing()).isInstanceOf(MicrometerTracing.class));
+            application
+                    .withBean(Tracing.class, () -> Tracing.NONE)
+                    .run(context -> assertThat(context.getBean(Messaging.class).tracing())
+                            .isSameAs(Tracing.NONE));
+        }
     }
 
     private static void assertContinues(Tracer tracer, String flags) throws Exception {
