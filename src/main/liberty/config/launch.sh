@@ -106,8 +106,9 @@ JVM_ARGS="-Djava.security.properties=\"\$SERVER_CONFIG_DIR/dns.security\" ${JVM_
 JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_ARGS"
 
 # A request runs through so much code that the processor often misses its cache of page addresses. Huge pages avoid that.
-# Java would warn if the system has none.
-if grep -qsE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
+# Java would warn if the system has none. On some ARM kernels they have 32 or 512 MiB, which would waste too much memory.
+huge_pages=/sys/kernel/mm/transparent_hugepage
+if grep -qsE '\[(always|madvise)]' $huge_pages/enabled && grep -qsx 2097152 $huge_pages/hpage_pmd_size; then
   JVM_ARGS="-XX:+UseTransparentHugePages $JVM_ARGS"
 fi
 

@@ -70,8 +70,10 @@ class ShippedStartIT {
     }
 
     private static boolean systemHasHugePages() throws IOException {
-        Path mode = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
-        return Files.exists(mode) && !Files.readString(mode).contains("[never]");
+        Path size = Path.of("/sys/kernel/mm/transparent_hugepage/hpage_pmd_size");
+        return Files.exists(size)
+                && "2097152".equals(Files.readString(size).strip())
+                && !Files.readString(size.resolveSibling("enabled")).contains("[never]");
     }
 
     @Test
