@@ -109,7 +109,11 @@ JVM_ARGS="-XX:CompileCommandFile=\"\$SERVER_CONFIG_DIR/compiler.commands\" $JVM_
 # Java would warn if the system has none. On some ARM kernels they have 32 or 512 MiB, which would waste too much memory.
 huge_pages=/sys/kernel/mm/transparent_hugepage
 if grep -qsE '\[(always|madvise)]' $huge_pages/enabled && grep -qsx 2097152 $huge_pages/hpage_pmd_size; then
-  JVM_ARGS="-XX:+UseTransparentHugePages $JVM_ARGS"
+  # The option would override an operator's choice of pages. ZGC needs another kind, which most systems have turned off.
+  case "$JVM_ARGS ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}" in
+    *UseLargePages* | *UseTransparentHugePages* | *+UseZGC*) ;;
+    *) JVM_ARGS="-XX:+UseTransparentHugePages $JVM_ARGS" ;;
+  esac
 fi
 
 # Java refuses an operator's maximum that is below the minimum of jvm.options.

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,23 +47,45 @@ class JvmOptionsTest {
                 .contains("-Djdk.httpclient.keepalive.timeout=" + IdleConnections.MAX_IDLE_MS / 1_000);
     }
 
-    /** Evaluates {@code JVM_ARGS} as the server's script does. */
     @Test
     void shouldForgetAFailedLookUpAfterASecond() throws IOException {
+        String output = launch(
+                Map.of(),
+                "--add-opens=java.base/sun.net=ALL-UNNAMED",
+                "--class-path=src/target/test-classes",
+                FailedLookUps.class.getName());
+
+        assertThat(output).endsWith("seconds: 1");
+    }
+
+    /** ShippedStartIT covers the default, which is to use them. */
+    @ParameterizedTest
+    @CsvSource({
+        "JVM_ARGS, -XX:+UseLargePages",
+        "JVM_ARGS, -XX:+UseZGC",
+        "_JAVA_OPTIONS, -XX:+UseLargePages",
+        "JAVA_TOOL_OPTIONS, -XX:-UseTransparentHugePages",
+        "JDK_JAVA_OPTIONS, -XX:-UseTransparentHugePages"
+    })
+    void shouldLeaveTransparentHugePagesOffIfTheyConflictWithAnOperatorsOption(String variable, String option)
+            throws IOException {
+        assertThat(launch(Map.of(variable, option), "-XX:+PrintFlagsFinal", "-version"))
+                .containsPattern("bool UseTransparentHugePages +:?= false");
+    }
+
+    /** Runs Java with the {@code JVM_ARGS} of launch.sh, evaluated as the server's script does, and returns its output. */
+    private static String launch(Map<String, String> environment, String... arguments) throws IOException {
         ProcessBuilder start = new ProcessBuilder(
                 "sh",
                 "-c",
                 ". \"$SERVER_CONFIG_DIR/launch.sh\"; eval \"exec \\\"\\$0\\\" $JVM_ARGS \\\"\\$@\\\"\"",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--add-opens=java.base/sun.net=ALL-UNNAMED",
-                "--class-path=src/target/test-classes",
-                FailedLookUps.class.getName());
+                Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        start.command().addAll(List.of(arguments));
+        start.environment().putAll(environment);
         start.environment()
                 .put("SERVER_CONFIG_DIR", OPTIONS.toAbsolutePath().getParent().toString());
-
-        assertThat(start.redirectErrorStream(true).start().getInputStream())
-                .asString(UTF_8)
-                .endsWith("seconds: 1");
+        return new String(
+                start.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
     }
 
     /** The application rejects a value that reaches it unchanged. */
