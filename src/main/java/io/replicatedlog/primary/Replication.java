@@ -428,8 +428,9 @@ public final class Replication implements SecondaryReplicator.Listener {
         }
     }
 
-    /** Stops all replicators. */
+    /** Stops all replicators and heartbeats. A heartbeat that is still in flight has no effect, because the beans are gone by then. */
     public void stop() {
+        node.heartbeats().watch(List.of());
         noteCommitted();
         replicators.values().forEach(SecondaryReplicator::stop);
     }

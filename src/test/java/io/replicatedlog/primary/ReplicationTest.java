@@ -336,4 +336,17 @@ class ReplicationTest extends SampleReplication {
 
         assertThat(node.identity.load().committed()).isEqualTo(1);
     }
+
+    @Test
+    void shouldIgnoreAHeartbeatThatEndsAfterItHasStopped() {
+        start(0);
+        node.time.advance(0);
+        events.clear();
+
+        replication.stop();
+        missHeartbeat(1);
+        answerHeartbeat(2);
+
+        assertThat(events).isEmpty();
+    }
 }
