@@ -30,7 +30,7 @@ final class DevCheckout implements AutoCloseable {
 
     DevCheckout(Path folder, Map<String, String> environment, String... command) throws IOException {
         checkout = folder.resolve("checkout");
-        console = Path.of("target/dev-mode.log").toAbsolutePath();
+        console = Path.of("target/dev-mode-" + folder.getFileName() + ".log").toAbsolutePath();
         new Program("bash", "-ec", """
         mkdir "$0/checkout" "$0/bin"
         tar -c --exclude=target --exclude=node_modules . | tar -x -C "$0/checkout"
