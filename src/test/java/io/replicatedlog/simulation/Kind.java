@@ -33,7 +33,9 @@ enum Kind {
     /** As {@link #ROT}, with the streams and erasures of {@link #ERASURES}. */
     ERASED_ROT,
     /** As {@link #FILE}, and another program empties, shortens or deletes files of a minority at a time. */
-    HARMED_FILES;
+    HARMED_FILES,
+    /** As {@link #FAIL_OVERS}. Candidates draw the same random step, so they often choose the same epoch. */
+    EQUAL_EPOCHS;
 
     private static final long FAULTS_MS = 3_000;
 
@@ -68,7 +70,8 @@ enum Kind {
                 || this == CHANGES
                 || this == ONE_WAY
                 || this == SHARED
-                || this == ERASURES;
+                || this == ERASURES
+                || this == EQUAL_EPOCHS;
     }
 
     /** Returns whether operators or the retention settings trim the log in some runs. */
@@ -93,8 +96,16 @@ enum Kind {
     int nodes(Random random) {
         return switch (this) {
             case CHANGES -> 6;
-            case FAIL_OVERS, STREAMS, ROT, RECOVERED, ONE_WAY, SHARED, ERASURES, ERASED_ROT, HARMED_FILES ->
-                3 + random.nextInt(3);
+            case FAIL_OVERS,
+                    STREAMS,
+                    ROT,
+                    RECOVERED,
+                    ONE_WAY,
+                    SHARED,
+                    ERASURES,
+                    ERASED_ROT,
+                    HARMED_FILES,
+                    EQUAL_EPOCHS -> 3 + random.nextInt(3);
             case NETWORK, RESETS -> 2 + random.nextInt(4);
             default -> 1 + random.nextInt(7);
         };
@@ -108,7 +119,7 @@ enum Kind {
     int faults(Random random) {
         return switch (this) {
             case CHANGES -> 30 + random.nextInt(20);
-            case FAIL_OVERS, STREAMS, SHARED, ERASURES -> 16 + random.nextInt(8);
+            case FAIL_OVERS, STREAMS, SHARED, ERASURES, EQUAL_EPOCHS -> 16 + random.nextInt(8);
             default -> random.nextInt(random.nextInt(4) == 0 ? 50 : 16);
         };
     }

@@ -72,7 +72,7 @@ final class NodeFactory {
                         new ReplicatedLogNode.Threads(machine, machine, machine::executeOnDisk, Runnable::run),
                         machine,
                         machine,
-                        run.random,
+                        run.kind == Kind.EQUAL_EPOCHS ? new EqualEpochSteps(run.random) : run.random,
                         () -> new UUID(0, run.random.nextLong()),
                         0,
                         () -> false,
