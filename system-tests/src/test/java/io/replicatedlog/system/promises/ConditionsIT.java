@@ -62,6 +62,8 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             If-Match: "END"                                | 200 200 200 200
             If-Match: "0"                                  | 412 412 412 412
             If-Match: "0" & If-Match: "END"                | 200 200 200 200
+            if-match: "0"                                  | 412 412 412 412
+            If-Match: "0" & if-match: "END"                | 200 200 200 200
             If-Match: "999999"                             | 412 412 412 412
             If-Match: "x"                                  | 412 412 400 400
             If-Match: *                                    | 200 200 400 400
@@ -77,6 +79,7 @@ class ConditionsIT extends SharedCluster.HealedBeforeEach {
             Log-Last-Entry: END@9                          | 409 409 409 409
             Log-Last-Entry: x                              | 400 400 400 400
             Idempotency-Key: K                             | 422 422 422 422
+            idempotency-key: K                             | 422 422 422 422
             Idempotency-Key: a & Idempotency-Key: b        | 400 400 400 400
             Idempotency-Key;                               | 400 400 400 400
             Idempotency-Since: 0                           | 400 400 400 400
