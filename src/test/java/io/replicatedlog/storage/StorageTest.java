@@ -341,6 +341,17 @@ class StorageTest {
     }
 
     @Test
+    void shouldKnowAfterARestartThatTrimmedEntriesWereCommitted() throws IOException {
+        Storage before = start();
+        appendThirty(before.log());
+        before.log().force();
+        before.log().trim(20);
+        before.close();
+
+        assertThat(start().committed().get()).isEqualTo(20);
+    }
+
+    @Test
     void shouldStayCompleteIfItHoldsAllCommittedEntries() throws IOException {
         Storage before = start();
         append(before.log(), 1, "a");
