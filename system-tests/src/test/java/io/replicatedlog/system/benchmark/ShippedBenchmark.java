@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Measures three nodes of the jar without options, beside three of the last release and three of etcd. Not a test: only
  * {@code ./lab shipped} runs it. {@code -Dbench.otherJar=FILE} names the last release's jar, which is otherwise built from its commit.
+ * {@code -Dbench.skipLastCold=true} measures that release only on warm nodes.
  */
 class ShippedBenchmark {
 
@@ -56,13 +57,15 @@ class ShippedBenchmark {
     /** One system at a time, because new nodes need the processors for their compilers. */
     @Test
     void shouldMeasureNewNodes() throws Exception {
-        Path last = lastJar();
         Map<String, Callable<Contender>> systems = new LinkedHashMap<>();
         systems.put(ETCD, EtcdCluster::new);
         systems.put(PRESENT, () -> new ShippedCluster(JAR, false));
-        systems.put(LAST, () -> new ShippedCluster(last, false));
         systems.put(PRESENT + ", TLS and tokens", () -> new ShippedCluster(JAR, true));
-        systems.put(LAST + ", TLS and tokens", () -> new ShippedCluster(last, true));
+        if (!Boolean.getBoolean("bench.skipLastCold")) {
+            Path last = lastJar();
+            systems.put(LAST, () -> new ShippedCluster(last, false));
+            systems.put(LAST + ", TLS and tokens", () -> new ShippedCluster(last, true));
+        }
         for (int start = 0; start < STARTS; start++) {
             for (Map.Entry<String, Callable<Contender>> system : systems.entrySet()) {
                 try (Contender nodes = system.getValue().call()) {
