@@ -43,7 +43,7 @@ final class DevCheckout implements AutoCloseable {
                 .redirectOutput(console.toFile());
         builder.environment().keySet().removeIf(name -> name.equals("JAVA_HOME") || name.startsWith("MAVEN_"));
         builder.environment().put("PATH", folder.resolve("bin") + ":" + System.getenv("PATH"));
-        builder.environment().put("HTTP_HOST", "127.0.0.1");
+        builder.environment().remove("HTTP_HOST");
         builder.environment().putAll(environment);
         processes = ProcessFamily.start(builder);
     }

@@ -1,6 +1,7 @@
 package io.replicatedlog.system.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
@@ -8,6 +9,8 @@ import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,6 +41,7 @@ class DevModeIT {
                 "-DdebugPort=" + LibertyCluster.freePort())) {
             dev.awaitOutput(DevCheckout.READY);
             await().atMost(Duration.ofMinutes(1)).until(() -> "READ_WRITE".equals(node.mode()));
+            assertListensOnlyOnLocalhost(port);
             node.append("trimmed", 1);
             assertThat(node.append("order-1", "kept", 1, 30_000).status()).isEqualTo(200);
             assertThat(node.post("/api/v1/trim", "{\"before\":1}").status()).isEqualTo(200);
@@ -66,10 +70,16 @@ class DevModeIT {
             await().atMost(Duration.ofMinutes(1))
                     .untilAsserted(() -> assertThat(node.messages("order-1")).containsExactly("kept"));
             assertThat(missing.get()).contains("Fixed");
+            assertListensOnlyOnLocalhost(port);
 
             dev.quit();
             assertThat(node.isReady()).isFalse();
         }
+    }
+
+    /** A server that listens on all interfaces would also accept this other loopback address. */
+    private static void assertListensOnlyOnLocalhost(int port) {
+        assertThatThrownBy(() -> new Socket("127.0.0.2", port).close()).isInstanceOf(ConnectException.class);
     }
 
     private static void awaitReload(DevCheckout dev, Supplier<String> response, String expected) throws IOException {
