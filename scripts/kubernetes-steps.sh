@@ -11,7 +11,7 @@ export KUBECONFIG=${KUBERNETES_WORK:?only ./lab kubernetes runs this script}/kub
 scheme=http port=8080 domain='' running_overlay=lab # the steps bulk and secure change them
 service=http://replicated-log:8080
 stream=lab
-longest_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
+allowed_pause_ms=5000 # a fail-over is shorter; the restart of a node that the quorum needs is longer
 overlay=kube/overlays/lab
 database_files=/var/lib/database # kubernetes.sh has replaced /var/lib
 
@@ -43,7 +43,7 @@ append_steadily() {
       --json "{\"message\":\"$step-$run-$count\"}" "$service/api/v1/${paths[count % 2]}" 2>&1) || true
     if [[ $answer =~ \"offset\":([0-9]+).*\ 200$ ]]; then
       echo "${BASH_REMATCH[1]} $step-$run-$count" >>acknowledged
-      echo $(($(now_ms) - last)) >>pauses
+      TZ=UTC printf '%d ms, until append %d at %(%T)T UTC\n' $(($(now_ms) - last)) $((count + 1)) -1 >>pauses
       last=$(now_ms) count=$((count + 1))
     else
       echo "${answer//$'\n'/}" >>refusals
@@ -104,13 +104,14 @@ check_reads() {
 }
 
 longest_pause() { sort -n pauses | tail -n 1; }
+longest_pause_in_ms() { longest_pause | cut -d ' ' -f 1; }
 
 # A new primary has the votes of a majority, but reports no quorum until the voters follow it. The pause limits that time.
 check_quorum() {
   local refusal
   refusal=$(awk '/no quorum/ && !/secondaries to follow epoch/ { print; exit }' refusals)
   [ -z "$refusal" ] || fail "the quorum was lost: $refusal"
-  (($(longest_pause) <= longest_pause_ms)) || fail "appends paused for $(longest_pause) ms; the last refusal: $(tail -n 1 refusals)"
+  (($(longest_pause_in_ms) <= allowed_pause_ms)) || fail "appends paused for $(longest_pause); the last refusal: $(tail -n 1 refusals)"
 }
 
 has_members() { [ "$(get "$service/api/v1/cluster" | jq '.members | length')" = "$1" ]; }
@@ -475,5 +476,5 @@ for step in "$@"; do
   [[ $step == abort || $step == restore ]] || check_quorum # these two stop all nodes
   check_members
   printf '%-8s ok in %3d s: %4d appends, none lost, longest pause %5d ms; %4d reads, none empty, %d failed\n' "$step" \
-    $((SECONDS - began)) "$(wc -l <pauses)" "$(longest_pause)" "$(wc -l <reads)" "$(grep -vc ' 200$' reads)" >&3
+    $((SECONDS - began)) "$(wc -l <pauses)" "$(longest_pause_in_ms)" "$(wc -l <reads)" "$(grep -vc ' 200$' reads)" >&3
 done
