@@ -3,6 +3,7 @@ package io.replicatedlog.calls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.EOFException;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -97,7 +98,20 @@ public final class NodeCall implements AutoCloseable {
         InputStream body = connection.getResponseCode() < HttpURLConnection.HTTP_BAD_REQUEST
                 ? connection.getInputStream()
                 : connection.getErrorStream();
-        return body == null ? InputStream.nullInputStream() : body;
+        return body == null ? InputStream.nullInputStream() : withoutReadAhead(body);
+    }
+
+    /**
+     * On a chunked response, the JDK's {@code available()} moves the socket's whole receive buffer into the heap, and copies it again
+     * for each chunk. That buffer can hold 32 MiB on Linux, and a {@code BufferedInputStream} calls the method after each short read.
+     */
+    private static InputStream withoutReadAhead(InputStream body) {
+        return new FilterInputStream(body) {
+            @Override
+            public int available() {
+                return 0;
+            }
+        };
     }
 
     /** Reads the body of the answer, up to 1 MiB. */
