@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class BookkeepingBenchmark {
 
+    private static final int CONSUMERS = 10;
     private static final int EVENT_BYTES = 300;
     private static final String PYTHON = "system-tests/programs/benchmarks/delays.py";
     private static final Path NODE = Path.of("system-tests/programs/benchmarks/delays.mjs");
@@ -67,7 +68,7 @@ class BookkeepingBenchmark {
                     consumers.put("new " + language, start.apply(present(language)));
                     consumers.put("old " + language, start.apply(released(old, language, "old")));
                 }
-                soon().until(() -> listed(primary.admin()).size() == 21);
+                soon().until(() -> listed(primary.admin()).size() == 2 * CONSUMERS + 1);
                 for (String language : LANGUAGES) {
                     start.apply(released(old, language, "new"));
                 }
@@ -113,7 +114,7 @@ class BookkeepingBenchmark {
     }
 
     private static String[] withNames(List<String> command, String group, String language) {
-        Stream<String> names = IntStream.range(0, 10)
+        Stream<String> names = IntStream.range(0, CONSUMERS)
                 .filter(i -> LANGUAGES.get(i % 3).equals(language))
                 .mapToObj(i -> group + "-shop" + i);
         return Stream.concat(command.stream(), names).toArray(String[]::new);
@@ -141,6 +142,7 @@ class BookkeepingBenchmark {
         }
         System.out.printf("%d events in %d s%n", events, (System.currentTimeMillis() - startMs) / 1_000);
         Records stored = recordsOf(primary, from);
+        awaitHandlers(printed, events);
         for (String group : List.of("new-", "orders", "old-")) {
             IntSummaryStatistics bytes = LongStream.range(from, stored.end())
                     .boxed()
@@ -157,17 +159,26 @@ class BookkeepingBenchmark {
                         assertThat(consumer.getJsonArray("problems")).isEmpty());
     }
 
+    /** A consumer that has fallen behind would otherwise carry its backlog into the next measurement. */
+    private void awaitHandlers(Map<String, Integer> printed, long events) {
+        soon().until(() -> consumers.entrySet().stream()
+                        .flatMapToLong(consumer ->
+                                delaysIn(consumer.getValue().printed().substring(printed.get(consumer.getKey()))))
+                        .count()
+                >= 2 * CONSUMERS * events);
+    }
+
+    private static LongStream delaysIn(String printed) {
+        return printed.lines().filter(line -> line.matches("\\d+")).mapToLong(Long::parseLong);
+    }
+
     private static String event(long order) {
         String start = "{'sent':" + DelayPrinter.nowMicros() + ",'text':'";
         return "{'stream':'order-" + order + "','data':" + start + "x".repeat(EVENT_BYTES - start.length() - 2) + "'}}";
     }
 
     private static void printDelays(String name, String printed) {
-        long[] micros = printed.lines()
-                .filter(line -> line.matches("\\d+"))
-                .mapToLong(Long::parseLong)
-                .sorted()
-                .toArray();
+        long[] micros = delaysIn(printed).sorted().toArray();
         System.out.printf(
                 "  %s: %.1f ms (median), %.1f ms (95th percentile)%n",
                 name, micros[micros.length / 2] / 1e3, micros[micros.length * 95 / 100] / 1e3);
