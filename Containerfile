@@ -14,11 +14,11 @@ WORKDIR /build
 COPY pom.xml .
 COPY src/pom.xml src/
 COPY common/pom.xml common/
-COPY store-tests/pom.xml store-tests/
 COPY test-fixtures/pom.xml test-fixtures/
 COPY distribution/pom.xml distribution/
 COPY system-tests/pom.xml system-tests/
 COPY store/pom.xml store/
+COPY store/fixtures/pom.xml store/fixtures/
 COPY clients/java/pom.xml clients/java/
 COPY clients/postgres/pom.xml clients/postgres/
 COPY clients/cli/pom.xml clients/cli/

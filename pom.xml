@@ -13,8 +13,10 @@
   <description>The modules of the Replicated Log, and the versions and checks that they share.</description>
 
   <modules>
+    <module>test-fixtures</module>
     <module>common</module>
     <module>store</module>
+    <module>store/fixtures</module>
     <module>clients/java</module>
     <module>clients/postgres</module>
     <module>clients/cli</module>
@@ -24,8 +26,6 @@
     <module>clients/spring</module>
     <module>examples/shop/orders</module>
     <module>examples/shop/billing</module>
-    <module>test-fixtures</module>
-    <module>store-tests</module>
     <module>src</module>
     <module>distribution</module>
     <!-- The last one, because its tests run the others. -->

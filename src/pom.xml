@@ -338,7 +338,7 @@
         </dependency>
         <dependency>
           <groupId>io.replicatedlog</groupId>
-          <artifactId>replicated-log-test-fixtures</artifactId>
+          <artifactId>replicated-log-cli</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
           <exclusions>
@@ -351,6 +351,18 @@
         <dependency>
           <groupId>io.replicatedlog</groupId>
           <artifactId>replicated-log-junit</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-test-fixtures</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-store-fixtures</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>
         </dependency>

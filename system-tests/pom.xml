@@ -30,6 +30,18 @@
     </dependency>
     <dependency>
       <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-store-fixtures</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
+      <artifactId>replicated-log-cli</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.replicatedlog</groupId>
       <artifactId>replicated-log-junit</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>

@@ -13,7 +13,7 @@
   <artifactId>replicated-log-test-fixtures</artifactId>
 
   <name>Replicated Log Test Fixtures</name>
-  <description>What the tests of several modules share: the simulated disk, seeds, the history checker, and the list of releases.</description>
+  <description>What the tests of several modules share: seeds, the history checker, and the recordings of releases. It uses no class of the product.</description>
 
   <properties>
     <source.folder>src</source.folder>
@@ -22,9 +22,8 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.replicatedlog</groupId>
-      <artifactId>replicated-log-cli</artifactId>
-      <version>${project.version}</version>
+      <groupId>jakarta.json</groupId>
+      <artifactId>jakarta.json-api</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -99,6 +99,23 @@
   </build>
 
   <profiles>
+    <!-- ./cluster runs no tests, and so builds no fixtures. -->
+    <profile>
+      <id>test-modules</id>
+      <activation>
+        <property>
+          <name>!quick</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.replicatedlog</groupId>
+          <artifactId>replicated-log-test-fixtures</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- In the parallel build of ./cluster, this thread would wait for the WAR. It unpacks Liberty for the distribution instead. -->
     <profile>
       <id>quick</id>

@@ -155,7 +155,7 @@ class GuardsTableTest {
     private static boolean exists(String test) throws IOException {
         String[] names = test.split("#");
         for (String module :
-                List.of("src/test/java", "system-tests/src/test", "store-tests/src/test", "clients/cli/src/test")) {
+                List.of("src/test/java", "system-tests/src/test", "store/src/test", "clients/cli/src/test")) {
             try (Stream<Path> files = Files.walk(Path.of(module))) {
                 for (Path file :
                         files.filter(one -> one.endsWith(names[0] + ".java")).toList()) {

@@ -10,7 +10,7 @@ public final class WithoutTests implements ImportOption {
     public boolean includes(Location location) {
         return !location.contains("/io/replicatedlog/cli/")
                 && !location.contains("/io/replicatedlog/postgres/")
-                && !location.contains("test-fixtures")
+                && !location.contains("fixtures")
                 && Predefined.DO_NOT_INCLUDE_TESTS.includes(location);
     }
 }

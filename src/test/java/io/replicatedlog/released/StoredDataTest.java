@@ -1,5 +1,6 @@
 package io.replicatedlog.released;
 
+import io.replicatedlog.log.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.backup.Restore;
@@ -136,10 +137,24 @@ class StoredDataTest {
         for (long next = log.start(); next < log.end(); ) {
             Records page = log.read(next, 3, 1024);
             StreamSupport.stream(page.spliterator(), false)
-                    .map(RecordedData::line)
+                    .map(StoredDataTest::line)
                     .forEach(lines::add);
             next = page.end();
         }
         return lines;
+    }
+
+    /** All stored fields of an entry, in one line. */
+    private static String line(Entry entry) {
+        return String.join(
+                " ",
+                Long.toString(entry.offset()),
+                Long.toString(entry.epoch()),
+                Long.toString(entry.timestamp()),
+                entry.group()
+                        + (entry.kind() == Entry.Kind.MESSAGE ? "" : "," + entry.kind())
+                        + (entry.writer().isEmpty() ? "" : ",by=" + entry.writer()),
+                (entry.key().isEmpty() ? "-" : entry.key()) + (entry.stream().isEmpty() ? "" : "@" + entry.stream()),
+                entry.message());
     }
 }

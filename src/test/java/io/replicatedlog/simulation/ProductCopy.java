@@ -38,7 +38,7 @@ final class ProductCopy extends URLClassLoader {
     private static final Object TESTS = new Object();
 
     /** Mutants also name tests of the store, which are not on the class path. */
-    private static final Path STORE_TESTS = Path.of("store-tests/src/test/java");
+    private static final Path STORE_TESTS = Path.of("store/src/test/java");
 
     private final Path directory;
 

@@ -2,7 +2,6 @@ package io.replicatedlog.released;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.replicatedlog.log.Entry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +66,7 @@ public record RecordedData(Release release) {
                 .toList();
     }
 
-    /** The entries that the release read from the data directory, in the form of {@link #line}. */
+    /** The entries that the release read from the data directory, in the form that the README describes. */
     public List<String> entries(String node) throws IOException {
         return Files.readAllLines(file(node + ".entries"), UTF_8);
     }
@@ -100,19 +99,5 @@ public record RecordedData(Release release) {
                 .findFirst()
                 .orElseThrow()
                 .substring("primary ".length());
-    }
-
-    /** All stored fields of an entry, in one line. */
-    public static String line(Entry entry) {
-        return String.join(
-                " ",
-                Long.toString(entry.offset()),
-                Long.toString(entry.epoch()),
-                Long.toString(entry.timestamp()),
-                entry.group()
-                        + (entry.kind() == Entry.Kind.MESSAGE ? "" : "," + entry.kind())
-                        + (entry.writer().isEmpty() ? "" : ",by=" + entry.writer()),
-                (entry.key().isEmpty() ? "-" : entry.key()) + (entry.stream().isEmpty() ? "" : "@" + entry.stream()),
-                entry.message());
     }
 }

@@ -6,7 +6,7 @@ import static io.replicatedlog.system.fixture.DatabaseCommands.post;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.cli.InProcessCommand;
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -124,8 +124,11 @@ class RestoredLogIT {
             assertThat(db.sql("SELECT * FROM changes")).isEmpty();
 
             String[] misspelled = ("mirror orders ordr-* --rebuild --once --database " + db.url()).split(" ");
-            assertThat(InProcessCommand.onTerminal(node.url(), Postgres.PASSWORD, "n", misspelled)
-                            .output())
+            assertThat(new EmbeddedCommand(misspelled)
+                            .with("REPLICATEDLOG_URL", node.url())
+                            .with("PGPASSWORD", Postgres.PASSWORD)
+                            .typing("n")
+                            .output(1))
                     .contains("would delete 6 of 6 rows", "Not confirmed");
             assertThat(db.sql("SELECT FROM orders")).hasSize(6);
         }

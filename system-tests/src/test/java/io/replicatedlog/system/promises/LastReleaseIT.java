@@ -44,7 +44,7 @@ class LastReleaseIT {
     private record Entry(
             long offset, long epoch, long timestamp, String stream, String message, String by, boolean isErased) {
 
-        /** @param line in the form of {@link RecordedData#line} */
+        /** @param line one of {@link RecordedData#entries} */
         static Entry recorded(String line) {
             String[] parts = line.split(" ", 6);
             return new Entry(

@@ -3,7 +3,6 @@ package io.replicatedlog.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.replicatedlog.cli.shell.Shell;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.Map;
@@ -15,18 +14,6 @@ public record InProcessCommand(int status, String output) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Shell shell =
                 new Shell(InputStream.nullInputStream(), out, out, Map.of("REPLICATEDLOG_URL", url), any -> false);
-        return new InProcessCommand(Program.run(shell, arguments), out.toString(UTF_8));
-    }
-
-    /** Runs a command for an operator who types an answer. */
-    public static InProcessCommand onTerminal(String url, String password, String answer, String... arguments) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Shell shell = new Shell(
-                new ByteArrayInputStream((answer + "\n").getBytes(UTF_8)),
-                out,
-                out,
-                Map.of("REPLICATEDLOG_URL", url, "PGPASSWORD", password),
-                any -> true);
         return new InProcessCommand(Program.run(shell, arguments), out.toString(UTF_8));
     }
 }
