@@ -48,10 +48,10 @@ public record RecordedData(Release release) {
         return copyFolder(release.file("init"), to);
     }
 
-    private static Path copyFolder(Path from, Path to) throws IOException {
+    static Path copyFolder(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.walk(from)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = to.resolve(from.relativize(file));
+                Path copy = to.resolve(from.relativize(file).toString());
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
             }

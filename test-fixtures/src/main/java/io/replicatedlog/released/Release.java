@@ -56,9 +56,9 @@ public enum Release {
         return compareTo(WITH_ERASURES) >= 0 ? 7 : hasRecordsOfVersion2() ? 6 : 5;
     }
 
-    /** A file or a folder of this release's recording. */
+    /** The absolute path of a file or a folder of this release's recording. */
     public Path file(String name) {
-        return Path.of("system-tests", "released", commit, name);
+        return Recording.file(commit, name);
     }
 
     /** The abbreviated id of the commit. */

@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.released.Release;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -36,7 +37,7 @@ class ProgramTest {
     private static final String PRIMARY = """
             {'role':'PRIMARY','url':'http://a','mode':'READ_WRITE','logId':'L','epoch':2,'start':0,'end':9,'committed':9,
             'secondaries':[{'url':'http://b','state':'learner','health':'UNHEALTHY','acknowledged':4,'lag':5,'lastError':'refused'}]}""";
-    private static final Path RECORDED = Path.of("../../system-tests/released/67b963b/data");
+    private static final Path RECORDED = Release.WITH_STREAMS.file("data");
 
     @TempDir
     private Path folder;

@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.released.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -9,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -22,11 +23,11 @@ class ReleasedCommandsTest {
     private final Set<String> required = new TreeSet<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028"})
-    void shouldStillHaveEveryCommandAndOptionAndRequireNoMore(String release) throws IOException {
+    @EnumSource(from = "WITH_CONSUMERS")
+    void shouldStillHaveEveryCommandAndOptionAndRequireNoMore(Release release) throws IOException {
         describe("replicated-log", Program.parser(null).getCommandSpec());
-        Path list = Path.of("../../system-tests/released", release, "lists/jar-commands.txt");
-        if (release.equals(System.getProperty("released.write"))) {
+        Path list = release.file("lists/jar-commands.txt");
+        if (release.toString().equals(System.getProperty("released.write"))) {
             Files.write(
                     list,
                     Stream.concat(accepted.stream(), required.stream()).sorted().toList());

@@ -1,5 +1,6 @@
 package io.replicatedlog.cli;
 
+import io.replicatedlog.released.Release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,8 +24,7 @@ import picocli.CommandLine.Model.CommandSpec;
 /** A folder and stub nodes for commands. In a command line, {@code @} stands for the folder. */
 final class Sandbox implements AutoCloseable {
 
-    static final Path BACKUP =
-            Path.of("../../system-tests/released/67b963b/data/full.backup").toAbsolutePath();
+    static final Path BACKUP = Release.WITH_STREAMS.file("data/full.backup");
 
     record Result(int status, String out, String err) {}
 

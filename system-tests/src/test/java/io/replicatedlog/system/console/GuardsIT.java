@@ -1,5 +1,6 @@
 package io.replicatedlog.system.console;
 
+import io.replicatedlog.released.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -28,7 +29,7 @@ class GuardsIT {
 
     private static final String FORBIDDEN =
             "this node has no log, and replicatedlog.create-log=false forbids a new one";
-    private static final Path BACKUP = Path.of("system-tests/released/baf8c3c/data/full.backup");
+    private static final Path BACKUP = Release.WITH_PACKAGES.file("data/full.backup");
     private static final Duration SOON = Duration.ofSeconds(60);
 
     private final Tokens tokens = new Tokens();

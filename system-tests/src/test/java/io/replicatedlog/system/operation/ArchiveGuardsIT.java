@@ -1,5 +1,6 @@
 package io.replicatedlog.system.operation;
 
+import io.replicatedlog.released.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -29,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @OutsidePrograms
 class ArchiveGuardsIT {
 
-    private static final Path RELEASED =
-            Path.of("system-tests/released/baf8c3c/data/archive").toAbsolutePath();
+    private static final Path RELEASED = Release.WITH_PACKAGES.file("data/archive");
     private static final String FOLDER = "logs/20260301T020000Z/";
 
     /** Long enough for five calls of rclone on a busy machine. */
