@@ -130,7 +130,7 @@ class RecordedCallsTest {
                 assertSays(WireJson.write(WireJson.position(json(answer))), answer);
             case "POST " + INTERNAL + "read-index" ->
                 assertSays(WireJson.write(WireJson.readIndex(json(answer))), answer);
-            case "GET " + INTERNAL + "committed" ->
+            case "GET " + INTERNAL + "committed", "GET " + INTERNAL + "records" ->
                 assertThat(Records.parse(call.number("from"), ByteBuffer.wrap(answer))
                                 .bytes())
                         .isEqualTo(ByteBuffer.wrap(answer));

@@ -29,6 +29,11 @@ class JavaApiTest {
         ReleasedList.assertStillThereSince(Release.WITH_FRAMEWORKS, "postgres-api.txt", api(ROOT + "postgres.service"));
     }
 
+    @Test
+    void shouldStillHaveTheInboxAndTheTypedOutbox() {
+        ReleasedList.assertStillThereSince(Release.WITH_INBOX, "inbox-api.txt", api(ROOT + "postgres.messaging"));
+    }
+
     private static List<String> api(String root) {
         return PublicApi.of(
                 new ClassFileImporter()

@@ -11,7 +11,8 @@ public enum Release {
     WITH_ERASURES("2b20664"),
     WITH_PACKAGES("baf8c3c"),
     WITH_TABLES("f84037f"),
-    WITH_FRAMEWORKS("6a71028");
+    WITH_FRAMEWORKS("6a71028"),
+    WITH_INBOX("b529668");
 
     private final String commit;
 
@@ -40,6 +41,10 @@ public enum Release {
     /** Returns whether the recorded outbox is pinned, and bookmarks and tables name their last entry. */
     public boolean hasPinsAndLastEntries() {
         return compareTo(WITH_FRAMEWORKS) >= 0;
+    }
+
+    public boolean hasInbox() {
+        return compareTo(WITH_INBOX) >= 0;
     }
 
     public boolean hasStreams() {

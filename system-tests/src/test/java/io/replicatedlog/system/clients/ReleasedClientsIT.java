@@ -75,7 +75,8 @@ class ReleasedClientsIT {
     /** The recorded driver comes first on the class path, and so replaces the present one. */
     private List<String> javaDriver() {
         String classes = folder + "/classes";
-        String source = folder + "/src/test/java/io/replicatedlog/system/clients/JavaDriver.java";
+        String module = Files.isDirectory(folder.resolve("system-tests")) ? "/system-tests" : "";
+        String source = folder + module + "/src/test/java/io/replicatedlog/system/clients/JavaDriver.java";
         assertThat(ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", classes, "-cp", packages.classPath(), source))
                 .isZero();

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.postgres;
 
+import io.replicatedlog.cli.EmbeddedCommand;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The jar continues the outbox and the mirror of a release; {@code system-tests/released/README.md} describes their rows. */
+/** The jar continues the outbox, the mirror and the inbox of a release; {@code system-tests/released/README.md} describes their rows. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
@@ -88,7 +89,14 @@ class ReleasedTablesIT {
     }
 
     @Test
-    void shouldContinueTheOutboxAndTheMirrorExactlyOnce() {
+    void shouldContinueTheTablesExactlyOnce() {
+        assertContinuesTheOutboxAndTheMirror();
+        if (release.hasInbox()) {
+            new RecordedInbox(node, dump -> load(recorded(dump))).assertContinues();
+        }
+    }
+
+    private void assertContinuesTheOutboxAndTheMirror() {
         Db shop = load(recorded("outbox.sql"));
         Db reports = load(recorded("mirror.sql"));
         if (release.hasPinsAndLastEntries()) {
@@ -187,6 +195,9 @@ class ReleasedTablesIT {
     void shouldCreateAllThatTheTablesOfTheReleasesHad() throws IOException {
         ReleasedList.assertStillThereSince(release, "outbox-tables.txt", createdBy("outbox fresh"));
         ReleasedList.assertStillThereSince(release, "mirror-tables.txt", createdBy(MIRROR + " --consumer fresh"));
+        Db inbox = postgres.newDatabase();
+        inbox.sql(new EmbeddedCommand("inbox", "--print-schema").output());
+        ReleasedList.assertStillThereSince(Release.WITH_INBOX, "inbox-tables.txt", tablesOf(inbox));
     }
 
     /** Makes the loaded dump count as the original database. The pin keeps its recorded form, which {@code --move-pin} would replace. */
@@ -219,6 +230,10 @@ class ReleasedTablesIT {
     private List<String> createdBy(String command) throws IOException {
         Db db = postgres.newDatabase();
         runOnce(command + " --create", db);
+        return tablesOf(db);
+    }
+
+    private static List<String> tablesOf(Db db) throws IOException {
         return db.sql(Files.readString(Path.of("system-tests/released/tools/tables.sql")));
     }
 

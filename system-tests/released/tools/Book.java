@@ -1,0 +1,51 @@
+import io.replicatedlog.client.EventMapper;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.ConsumerOptions;
+import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.JdbcTransactions;
+import io.replicatedlog.postgres.messaging.Outbox;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/**
+ * Runs the consumer "ledger" with an inbox until its table has a number of rows. Run by ./record with the jar of the release:
+ * TOKEN=… java Book.java URL JDBC_URL ROWS
+ */
+public class Book {
+    public record Booked() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(arguments[1]);
+        JdbcTransactions transactions = new JdbcTransactions(database);
+        CountDownLatch done = new CountDownLatch(1);
+        try (LogClient log = LogClient.builder(arguments[0])
+                .token(() -> System.getenv("TOKEN"))
+                .mapper(new EventMapper(event -> "{}", (json, type) -> new Booked()))
+                .build()) {
+            Outbox<Booked> outbox = new Outbox<>(log.events(Booked.class), transactions);
+            try (LogConsumer ledger = new Inbox(log, transactions).consume("ledger", "payment-*", new ConsumerOptions(), entry -> {
+                outbox.append("booking-1", new Booked());
+                outbox.append("booking-1", new Booked());
+                try (PreparedStatement insert = transactions
+                        .connection()
+                        .prepareStatement("INSERT INTO ledger (stream, message) VALUES (?, ?) RETURNING n")) {
+                    insert.setString(1, entry.stream());
+                    insert.setString(2, entry.message());
+                    ResultSet row = insert.executeQuery();
+                    if (row.next() && row.getString(1).equals(arguments[2])) {
+                        done.countDown();
+                    }
+                }
+            })) {
+                if (!done.await(2, TimeUnit.MINUTES)) {
+                    throw new IllegalStateException("The entries did not arrive: " + ledger.failure());
+                }
+            }
+        }
+    }
+}

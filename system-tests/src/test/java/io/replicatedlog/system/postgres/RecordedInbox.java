@@ -1,0 +1,87 @@
+package io.replicatedlog.system.postgres;
+
+import static io.replicatedlog.system.fixture.DatabaseCommands.post;
+import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.LogConsumer;
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.JdbcTransactions;
+import io.replicatedlog.postgres.messaging.Outbox;
+import io.replicatedlog.system.fixture.LibertyNode;
+import io.replicatedlog.system.fixture.Postgres.Db;
+import java.sql.PreparedStatement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Continues the consumer {@code ledger} of a recording with the present inbox.
+ *
+ * @param node has the recorded log
+ * @param load makes a database from a recorded dump
+ */
+record RecordedInbox(LibertyNode node, Function<String, Db> load) {
+
+    private static final String LEDGER = "SELECT stream || ' ' || message FROM ledger ORDER BY n";
+    private static final String EVENT_IDS = "SELECT message::json ->> 'eventId' FROM outbox ORDER BY id";
+    private static final String UNHANDLED = "payment-2 {\"eventId\":\"unhandled\"}";
+
+    record Booked() {}
+
+    /** The steps share the consumer's positions, so their order matters. */
+    void assertContinues() {
+        Db latest = load.apply("inbox.sql");
+        List<String> recordedIds = latest.sql(EVENT_IDS);
+        List<String> expected = new ArrayList<>(latest.sql(LEDGER));
+        assertThat(expected).hasSize(5);
+        assertThat(recordedIds).hasSize(10).doesNotHaveDuplicates();
+        assertThat(node.client().messages("consumer:ledger")).asString().contains("\"inbox\":", "\"catchUp\":");
+        int generation = generation();
+        expected.add(UNHANDLED);
+
+        assertBooks(latest, expected);
+        assertThat(generation()).as("the checkpoint needs no catch-up").isEqualTo(generation);
+
+        Db restored = load.apply("inbox-earlier.sql");
+        assertBooks(restored, expected);
+        assertThat(restored.sql(EVENT_IDS)).as("the derived ids").startsWith(recordedIds.toArray(String[]::new));
+
+        // Only the keys that the release has stored can keep its five events from the handler.
+        post(node.client(), "consumers/ledger/rewind", "{'to':'start'}");
+        expected.add("payment-1 skipped");
+        assertBooks(latest, expected);
+    }
+
+    private int generation() {
+        return node.client().get("/api/v1/consumers/ledger").json().getInt("generation");
+    }
+
+    /** Runs the handler of {@code tools/Book.java} until it has read all payments. */
+    private void assertBooks(Db db, List<String> expected) {
+        try (HikariDataSource pool = db.pool(3);
+                LogClient log = LogClient.of(node.url())) {
+            JdbcTransactions transactions = new JdbcTransactions(pool);
+            Outbox<Booked> outbox = new Outbox<>(log.events(Booked.class), transactions);
+            LogConsumer ledger = new Inbox(log, transactions)
+                    .consume("ledger", "payment-*", JdbcService.QUICK, entry -> {
+                        outbox.append("booking-1", new Booked());
+                        outbox.append("booking-1", new Booked());
+                        try (PreparedStatement insert = transactions
+                                .connection()
+                                .prepareStatement("INSERT INTO ledger (stream, message) VALUES (?, ?)")) {
+                            insert.setString(1, entry.stream());
+                            insert.setString(2, entry.message());
+                            insert.execute();
+                        }
+                    });
+            soon().untilAsserted(() -> {
+                assertThat(db.sql(LEDGER)).as("%s", ledger.failure()).containsAll(expected);
+                assertThat(node.client().get("/api/v1/consumers/ledger").body()).contains("\"count\":0");
+            });
+        }
+        assertThat(db.sql(LEDGER)).isEqualTo(expected);
+    }
+}
