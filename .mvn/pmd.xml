@@ -124,7 +124,7 @@
     io/replicatedlog/system/( PackagesTest ) |
     io/replicatedlog/system/benchmark/( Allocations | AppendBenchmark | BenchmarkIT | ClientBenchmark | EtcdCluster | EventsBenchmark |
       FailoverBenchmark | GrowthBenchmark | JetStreamCluster | KafkaCluster | PeerCluster | PeerProcesses | PeersBenchmark | PreparedLog |
-      ServerWithEcho | StorageBenchmark | StreamsBenchmark | ThisLog | Window | Wrk ) |
+      ServerWithEcho | StorageBenchmark | ThisLog | Window | Wrk ) |
     io/replicatedlog/system/console/( ConsoleIT ) |
     io/replicatedlog/system/faults/( FaultLab | FaultLabIT | FaultyLink | FaultyPlace | FaultyPlaceIT | ForceFaults | NodeClock |
       NodeDisk | NodeNamespace | Soak | Torture ) |
