@@ -69,23 +69,20 @@
     <opentelemetry.version>1.48.0</opentelemetry.version>
 
     <!-- Tests. The profile "exhaustive" runs all of them, and "gate" those of .ci/run. -->
-    <unit.groups>!exhaustive</unit.groups>
+    <unit.groups>!exhaustive &amp; !slow</unit.groups>
     <!-- -Dtest finds its class in whichever module has it. .ci/run checks that each class it names has run. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- Skips the unit tests of every module before the system tests. -->
     <unit.skip>${maven.test.skip}</unit.skip>
     <maven.test.skip>false</maven.test.skip>
     <integration.groups/>
-    <integration.tests>%regex[.*/(wiring/WiringIT|promises/ClientIT|operation/PublishedClientIT)\.class]</integration.tests>
+    <integration.tests>**/promises/ClientIT.java</integration.tests>
     <!-- The share of their seeds that random tests and simulations run. -->
     <seeds.percent>5</seeds.percent>
     <!-- On few cores, the optimizing compiler costs a short run more than it gains. .mvn/jvm.config has the same for Maven.
          Each mutant has its own copy of the classes, which would fill the default cache of compiled code.
          Without "nodelay", the JDK's HTTP server takes 40 ms for each answer of a stub. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=400m -XX:+UseParallelGC -Dsun.net.httpserver.nodelay=true</argLine>
-    <!-- The tests of the client and of the commands wait for much of their time. -->
-    <client.forks>3</client.forks>
-    <integration.forks>1</integration.forks>
     <!-- Benchmarks need the optimizing compiler. -->
     <integration.options/>
     <junit.version>5.14.4</junit.version>
@@ -247,8 +244,7 @@
           <version>${maven-surefire-plugin.version}</version>
           <configuration>
             <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-            <argLine>${integration.options} -Dsun.net.httpserver.nodelay=true -Djava.util.logging.config.file=src/test/resources/logging.properties -Dfork=${surefire.forkNumber}</argLine>
-            <forkCount>${integration.forks}</forkCount>
+            <argLine>${integration.options} -Dsun.net.httpserver.nodelay=true -Djava.util.logging.config.file=src/test/resources/logging.properties</argLine>
             <!-- Failsafe reads skipITs only; without this, "mvn install -DskipTests" runs the integration tests. -->
             <skipTests>${skipTests}</skipTests>
             <groups>${integration.groups}</groups>
@@ -373,6 +369,7 @@
               <include>*/src/main/java/**/*.java</include>
               <include>*/src/test/java/**/*.java</include>
               <include>system-tests/programs/*/src/test/java/**/*.java</include>
+              <include>store/fixtures/src/main/java/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
               <include>examples/*/*/src/**/*.java</include>
             </includes>
@@ -389,7 +386,7 @@
   </build>
 
   <profiles>
-    <!-- The few classes of the default build bear each other's load. A later profile wins. -->
+    <!-- Unless a benchmark may have been named. A later profile wins. -->
     <profile>
       <id>default-integration-tests</id>
       <activation>
@@ -398,8 +395,19 @@
         </property>
       </activation>
       <properties>
-        <integration.forks>2</integration.forks>
         <integration.options>-XX:TieredStopAtLevel=1</integration.options>
+      </properties>
+    </profile>
+    <!-- A slow test also runs when it is asked for by name. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <unit.groups>!exhaustive</unit.groups>
       </properties>
     </profile>
     <profile>
@@ -409,8 +417,6 @@
         <cyclonedx.skip>false</cyclonedx.skip>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
-        <client.forks>2</client.forks>
-        <integration.forks>1</integration.forks>
         <integration.options>-XX:TieredStopAtLevel=1</integration.options>
       </properties>
     </profile>
@@ -421,8 +427,7 @@
         <integration.groups>gate | !(alone | outside-programs)</integration.groups>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
-        <integration.forks>1</integration.forks>
-        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.onlyLast=true</integration.options>
+        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.fixed=true -Ddev.test=StorageTest</integration.options>
       </properties>
     </profile>
     <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->

@@ -3,9 +3,11 @@
   results.py outdate   marks the existing reports, so that the other commands ignore them
   results.py problems  prints each failed test, and each skipped test that allowed-skips does not list; fails if there is one
   results.py classes   prints the classes that have run a test
+  results.py missing   reads such classes from standard input; fails if they lack a class of the gate's tests on real nodes
 """
 
 import os
+import re
 import sys
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
@@ -68,6 +70,15 @@ def classes() -> Iterator[str]:
             yield simple_name(suite.get("name", ""))
 
 
+def classes_of_the_gate() -> Iterator[str]:
+    """Reads the marks in the sources, so that no mistake in Maven's or JUnit's filters can hide a class."""
+    for folder in "src/test/java", "system-tests/src/test/java":
+        for source in sorted(Path(folder).rglob("*IT.java")):
+            marks = re.findall(r"(?m)^@(Alone|OutsidePrograms|Gate)$", source.read_text(encoding="utf-8"))
+            if not marks or "Gate" in marks:
+                yield source.stem
+
+
 def main() -> None:
     match sys.argv[1:]:
         case ["outdate"]:
@@ -79,6 +90,9 @@ def main() -> None:
                 sys.exit(1)
         case ["classes"]:
             print(*classes(), sep="\n")
+        case ["missing"]:
+            if missing := sorted(set(classes_of_the_gate()) - set(sys.stdin.read().split())):
+                sys.exit(f"ci: no test of these classes has run: {', '.join(missing)}")
         case _:
             sys.exit(__doc__)
 

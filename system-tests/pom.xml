@@ -172,6 +172,26 @@
   </build>
 
   <profiles>
+    <!-- .ci/run runs several lanes at once in this folder, so each needs files of its own. -->
+    <profile>
+      <id>lane</id>
+      <activation>
+        <property>
+          <name>lane</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <summaryFile>${project.build.directory}/failsafe-reports/summary-${lane}.xml</summaryFile>
+              <tempDir>failsafe-${lane}</tempDir>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- What ./lab brokers measures this log beside. -->
     <profile>
       <id>peers</id>

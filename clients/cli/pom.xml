@@ -18,7 +18,7 @@
 
   <properties>
     <source.folder>src</source.folder>
-    <forkCount>${client.forks}</forkCount>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

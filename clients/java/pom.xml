@@ -148,7 +148,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludesFile>src/test/inapplicable-tests.txt</excludesFile>
-          <forkCount>${client.forks}</forkCount>
+          <forkCount>2</forkCount>
         </configuration>
       </plugin>
       <!-- After the compilation, for the jar of sources. An IDE that saw the descriptor would put the tests into the module. -->

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.replicatedlog.Gate;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.log.InMemoryLog;
 import io.replicatedlog.settings.NodeConfig;
 import io.replicatedlog.settings.RoleSettings;
+import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Pause;
 import java.io.BufferedReader;
 import java.io.File;
@@ -41,6 +43,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The real REST client, inside a managed Liberty, with peers that misbehave. */
 @ExtendWith(ArquillianExtension.class)
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
+@Alone
+@Gate
 class PeerConnectionIT {
 
     private static final int TIMEOUT_MS = 500;

@@ -1,10 +1,10 @@
 package io.replicatedlog.released;
 
-import io.replicatedlog.log.Entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.backup.Restore;
 import io.replicatedlog.identity.Identity;
+import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.log.Records;
 import io.replicatedlog.log.disk.DirectoryDisk;

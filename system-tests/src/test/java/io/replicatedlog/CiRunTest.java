@@ -18,8 +18,9 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code .ci/run} does after a failure or a skip. All programs that it calls are stubs. */
+/** What {@code .ci/run} does after a failure or a skip, and above its budget. All programs that it calls are stubs. */
 @EnabledOnOs(OS.LINUX)
 @Tag("exhaustive")
 @Gate
@@ -29,13 +30,16 @@ class CiRunTest {
     private static final String STUB = """
             #!/bin/sh
             call="${0##*/} $*"
+            case $call in *-Dlane=own*) eval "$LAUNCHES" ;; esac
             echo "$call" >>"$CALLS"
             status=0
-            ! echo "$call" | grep -qE "$FAILS" || status=1
+            ! echo "$call" | grep -qE -e "$FAILS" || status=1
             report() {
               mkdir -p src/target/failsafe-reports
-              echo "<testsuite name='a.$CLASS'><testcase classname='a.$CLASS' name='shouldWork'>$1</testcase></testsuite>" \
-                >"src/target/failsafe-reports/TEST-a.$CLASS.xml"
+              for class in $CLASS $(echo "$call" | sed -n '/-Dseeds.percent/s/.*-Dtest=//p' | cut -d " " -f 1 | tr , " "); do
+                echo "<testsuite name='a.$class'><testcase classname='a.$class' name='shouldWork'>$1</testcase></testsuite>" \
+                  >"src/target/failsafe-reports/TEST-a.$class.xml"
+              done
             }
             case $status$call in
               0mvn*) report "$RESULT"; echo '[INFO] BUILD SUCCESS' ;;
@@ -67,6 +71,7 @@ class CiRunTest {
                 "#!/bin/sh\n[ $# = 0 ] || { shift 2; exec \"$@\"; }\n"); // a busy machine would starve a stage
         program(".ci/run", Files.readString(Path.of(".ci/run")));
         program(".ci/results.py", Files.readString(Path.of(".ci/results.py")));
+        program(".ci/launches.py", Files.readString(Path.of(".ci/launches.py")));
         program(".ci/allowed-skips", "ListedTest.* | needs a moon | No machine has one.");
     }
 
@@ -78,21 +83,23 @@ class CiRunTest {
 
     @Test
     void shouldRunAllStagesAndListAllFailuresAtTheEndOfAFullRun() throws IOException {
-        String output = run("^lint|-Plint|^clients test|^release", "--full").output(1);
+        String output = run("^lint|-Dsurefire.excludes|^clients test|^release", "--full")
+                .output(1);
 
         assertThat(output.substring(output.indexOf("ci: these have failed")).lines())
                 .map(String::strip)
                 .contains(".ci/lint", "stage lint", "stage release", "test a.SomeTest.shouldWork", "stage units")
-                .contains(".ci/clients test", "stage nodes")
+                .contains("stage clients", "stage nodes")
                 .doesNotContain(".ci/clients lint", "stage containers");
-        assertThat(output).contains("failed    units", "failed    nodes", " s  containers");
+        assertThat(output).contains("failed    the rest of: units", "failed    nodes", " s  containers");
         assertThat(String.join("\n", calls())).contains("promtool", "-Dintegration.groups=!alone", "-Dtest=MutantTest");
         assertThat(calls()).contains("containers ");
     }
 
     @Test
     void shouldFailIfOnlyATestOfAFullRunFails() {
-        assertThat(run("^mvn.* verify", "--full", "nodes").output(1)).contains("    test a.SomeTest.shouldWork");
+        assertThat(run("-Dintegration.groups=alone", "--full", "nodes").output(1))
+                .contains("    test a.SomeTest.shouldWork");
     }
 
     @Test
@@ -100,11 +107,55 @@ class CiRunTest {
         assertThat(run("^none", "--full", "nodes").output()).doesNotContain("failed");
     }
 
-    @Test
-    void shouldStopTheGateAtAFailure() throws IOException {
-        run("^mvn", "nodes").output(1);
+    @ParameterizedTest
+    @ValueSource(strings = {"alone & gate", "-Dlane=shared", "-Dsurefire.excludes"})
+    void shouldStopTheGateAtAFailure(String failing) throws IOException {
+        assertThat(run(failing).output(1)).doesNotContain("the rest of: lint");
+        assertThat(calls()).anyMatch(call -> call.contains(failing));
+    }
 
-        assertThat(calls()).last().asString().startsWith("mvn").contains("alone & gate");
+    @Test
+    void shouldFailTheGateIfOneOfItsClassesHasNotRun() throws IOException {
+        program("src/test/java/RanIT.java", "class RanIT {}");
+        program("src/test/java/UnmarkedIT.java", "class UnmarkedIT {}");
+        program("system-tests/src/test/java/ChosenIT.java", "@Alone\n@Gate\nclass ChosenIT {}");
+        program("system-tests/src/test/java/SlowIT.java", "@Alone\nclass SlowIT {}");
+
+        assertThat(run("^none", "nodes").with("CLASS", "RanIT").output(1))
+                .contains("no test of these classes has run: ChosenIT, UnmarkedIT\n");
+    }
+
+    @Test
+    void shouldFailAFullRunForASkipInALane() {
+        String output = run("^none", "--full", "nodes")
+                .with("RESULT", "<skipped message='needs a moon'/>")
+                .output(1);
+
+        assertThat(output).contains("    the tests in lanes");
+    }
+
+    /** One node has no environment, one JVM is an orphan, and one only stops a server. */
+    @ParameterizedTest
+    @CsvSource({"2, 2, 0, s in all", "1, 2, 1, too many node starts", "2, 1, 1, too many other JVM launches"})
+    void shouldCountLaunchesAndFailAboveTheBudget(int nodes, int others, int status, String line) throws IOException {
+        program(".ci/budget", "# A comment\nnode starts: %d\nother JVM launches: %d\n".formatted(nodes, others));
+        String java = "%s/bin/java -cp %s '%s'"
+                .formatted(
+                        System.getProperty("java.home"),
+                        Path.of("system-tests/target/test-classes").toAbsolutePath(),
+                        Pausing.class.getName());
+        String launches =
+                "(%1$s &); env -i %1$s /ws-server.jar a & %1$s /ws-server.jar a --stop & %1$s /ws-server.jar b; wait";
+
+        assertThat(run("^none").with("LAUNCHES", launches.formatted(java)).output(status))
+                .contains("2 node starts, with a budget of " + nodes + " (own 2)", "2 other JVM launches", line);
+    }
+
+    /** A JVM that lives long enough to be seen on a busy machine. */
+    static final class Pausing {
+        public static void main(String[] arguments) throws InterruptedException {
+            Thread.sleep(2_000);
+        }
     }
 
     @ParameterizedTest
@@ -167,6 +218,7 @@ class CiRunTest {
                 .with("CALLS", folder + "/calls")
                 .with("CLASS", "SomeTest")
                 .with("RESULT", "")
+                .with("LAUNCHES", "")
                 .with("FAILS", fails);
     }
 

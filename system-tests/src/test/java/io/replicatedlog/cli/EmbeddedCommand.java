@@ -7,7 +7,9 @@ import io.replicatedlog.cli.shell.Shell;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.logging.Logger;
 
 /**
  * A command of {@code replicated-log} that runs in the test's JVM, which saves a launch. Use the jar for a command that keeps running, or
@@ -21,6 +23,16 @@ public final class EmbeddedCommand {
 
     public EmbeddedCommand(String... arguments) {
         this.arguments = arguments.clone();
+    }
+
+    /** The same arguments and environment as those of a launch of the jar. */
+    public static EmbeddedCommand embedded(io.replicatedlog.system.fixture.Program jar) {
+        List<String> words = jar.command();
+        assertThat(words).contains("-jar");
+        EmbeddedCommand command = new EmbeddedCommand(
+                words.subList(words.indexOf("-jar") + 2, words.size()).toArray(String[]::new));
+        command.environment.putAll(jar.environment());
+        return command;
     }
 
     public EmbeddedCommand with(String variable, String value) {
@@ -44,6 +56,7 @@ public final class EmbeddedCommand {
         Shell shell = new Shell(
                 new ByteArrayInputStream(typed.getBytes(UTF_8)), out, out, environment, any -> !typed.isEmpty());
         int actual = Program.run(shell, arguments);
+        Logger.getLogger("io.replicatedlog").setUseParentHandlers(true); // a command silences the libraries
         assertThat(actual).as("%s: %s", arguments[0], out.toString(UTF_8)).isEqualTo(status);
         return out.toString(UTF_8);
     }

@@ -14,6 +14,9 @@ public enum Release {
     WITH_FRAMEWORKS("6a71028"),
     WITH_INBOX("b529668");
 
+    /** The gate starts nodes for a fixed number of releases, so a new recording adds no start. */
+    public static final boolean IS_GATE = Boolean.getBoolean("releases.fixed");
+
     private final String commit;
 
     Release(String commit) {
@@ -27,6 +30,11 @@ public enum Release {
     /** This release and all later ones. */
     public Stream<Release> andLater() {
         return Stream.of(values()).skip(ordinal());
+    }
+
+    /** The releases that a test runs on real nodes: all from this one on, or only this one and the last one in the gate. */
+    public Stream<Release> andLaterOnNodes() {
+        return IS_GATE ? Stream.of(this, last()).distinct() : andLater();
     }
 
     public boolean hasChannels() {

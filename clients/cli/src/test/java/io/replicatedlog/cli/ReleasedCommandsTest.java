@@ -1,8 +1,8 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.released.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

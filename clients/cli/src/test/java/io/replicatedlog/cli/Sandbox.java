@@ -1,10 +1,10 @@
 package io.replicatedlog.cli;
 
-import io.replicatedlog.released.Release;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.cli.shell.Shell;
+import io.replicatedlog.released.Release;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A Spring Boot service that was compiled against a release runs with the present libraries, without being compiled again. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
@@ -44,8 +44,12 @@ class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
     @TempDir
     private static Path folder;
 
+    static Stream<Release> releases() {
+        return Release.WITH_FRAMEWORKS.andLaterOnNodes();
+    }
+
     @ParameterizedTest
-    @EnumSource(from = "WITH_FRAMEWORKS")
+    @MethodSource("releases")
     void shouldRunTheListenersTheOutboxAndTheMirror(Release release) throws IOException, SQLException {
         assertThat(primary.post("/api/test/clean", "").status()).isEqualTo(200);
         List<String> expected = Files.readAllLines(release.file("service/output.txt"));

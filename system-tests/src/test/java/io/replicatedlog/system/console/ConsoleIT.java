@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Browser;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -41,7 +40,6 @@ import org.openqa.selenium.support.ui.Select;
 /** The console in a real browser, during the events that an operator watches there. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 @ExtendWith(SharedCluster.class)
-@Alone
 @OutsidePrograms
 @Gate
 class ConsoleIT {

@@ -1,9 +1,9 @@
 package io.replicatedlog.system.operation;
 
-import io.replicatedlog.released.Release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.released.Release;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Bucket;
 import io.replicatedlog.system.fixture.Command;

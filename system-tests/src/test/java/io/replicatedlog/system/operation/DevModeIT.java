@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LogClient;
 import java.io.IOException;
@@ -13,32 +12,35 @@ import java.net.ConnectException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Drives {@code mvn liberty:dev} as a contributor does. */
-@Alone
 @Gate
 class DevModeIT {
 
     private static final String SERVER = "src/main/java/io/replicatedlog/api/PlatformProblem.java";
     private static final String STORE = "store/src/main/java/io/replicatedlog/log/TrimmedException.java";
 
+    /** The gate has run all unit tests already, so it gives Enter only one class. Empty for all. */
+    private static final String ONLY_TEST = System.getProperty("dev.test", "");
+
     @Test
     void shouldTestReloadRestartAndQuit(@TempDir Path folder) throws Exception {
         int port = LibertyCluster.freePort();
         LogClient node = new LogClient("http://127.0.0.1:" + port);
         Supplier<String> missing = () -> node.get("/api/v1/missing").body();
-        try (DevCheckout dev = new DevCheckout(
-                folder,
-                Map.of("HTTP_PORT", Integer.toString(port)),
-                "mvn",
-                "-B",
-                "-ntp",
-                "liberty:dev",
-                "-DdebugPort=" + LibertyCluster.freePort())) {
+        List<String> command = new ArrayList<>(
+                List.of("mvn", "-B", "-ntp", "liberty:dev", "-DdebugPort=" + LibertyCluster.freePort()));
+        if (!ONLY_TEST.isEmpty()) {
+            command.add("-Dtest=" + ONLY_TEST);
+        }
+        try (DevCheckout dev =
+                new DevCheckout(folder, Map.of("HTTP_PORT", Integer.toString(port)), command.toArray(String[]::new))) {
             dev.awaitOutput(DevCheckout.READY);
             await().atMost(Duration.ofMinutes(1)).until(() -> "READ_WRITE".equals(node.mode()));
             assertListensOnlyOnLocalhost(port);
@@ -49,7 +51,8 @@ class DevModeIT {
             dev.type("");
             dev.awaitOutput("Unit tests for replicated-log finished");
             assertThat(dev.output())
-                    .containsPattern("Tests run: \\d{4}, Failures: 0, Errors: 0")
+                    .containsPattern(
+                            "Tests run: " + (ONLY_TEST.isEmpty() ? "\\d{4}" : "[1-9]\\d*") + ", Failures: 0, Errors: 0")
                     .doesNotContain("SimulationTest");
 
             dev.save(SERVER, "No such path", "Saved once");

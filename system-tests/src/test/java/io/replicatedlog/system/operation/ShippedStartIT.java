@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Program;
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The options and the caches with which the jar starts a node. {@code ShippedBenchmark} measures what they gain. */
-@Alone
 @Gate
 class ShippedStartIT {
 
@@ -77,7 +75,7 @@ class ShippedStartIT {
     }
 
     @Test
-    void shouldStartWithDamagedCaches() throws IOException {
+    void shouldStartWithDamagedCachesAndGiveItsHeapBackWhenIdle() throws IOException {
         Path damaged = Files.copy(Path.of("target/replicated-log.jar"), root.resolve("damaged.jar"));
         try (FileSystem jar = FileSystems.newFileSystem(damaged)) {
             byte[] caches = Files.readAllBytes(jar.getPath("wlp/caches.zip"));
@@ -87,19 +85,17 @@ class ShippedStartIT {
             Files.write(jar.getPath("wlp/caches.zip"), caches);
         }
         node.useJar(damaged);
+        node.configure(Map.of("JVM_ARGS", "-XX:InitialHeapSize=400m"));
 
         assertStarts(0, false);
         assertThat(node.log()).contains("starts without its caches");
+        assertGivesItsHeapBackAndThenStopsCollecting();
     }
 
-    @Test
-    void shouldGiveItsHeapBackWhenIdleAndThenStopCollecting() throws IOException {
-        node.configure(Map.of("JVM_ARGS", "-XX:InitialHeapSize=400m"));
-        assertStarts(0, true);
-
+    private void assertGivesItsHeapBackAndThenStopsCollecting() {
         for (String interval : new String[] {"10000 ", "0 "}) {
             await().atMost(Duration.ofMinutes(4))
-                    .pollInterval(Duration.ofSeconds(2))
+                    .pollInterval(Duration.ofSeconds(5))
                     .until(() -> jcmd("VM.flags"), flags -> flags.contains("-XX:G1PeriodicGCInterval=" + interval));
         }
         assertThat(jcmd("GC.heap_info")).as("below 200 MB").containsPattern("(total|committed) 1?\\d{5}K, used");

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.postgres;
 
+import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.fixture.DatabaseCommands.insert;
 import static io.replicatedlog.system.fixture.DatabaseCommands.orders;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
@@ -21,11 +22,13 @@ import org.junit.jupiter.api.Test;
 class DatabaseFeaturesIT extends BesideDatabase {
 
     private String relay(int status) {
-        return commands.outbox(db.url(), "--create --once --timeout 60").output(status);
+        return embedded(commands.outbox(db.url(), "--create --once --timeout 60"))
+                .output(status);
     }
 
     private String mirror(int status) {
-        return commands.mirror(db.url(), "--create --once --timeout 60").output(status);
+        return embedded(commands.mirror(db.url(), "--create --once --timeout 60"))
+                .output(status);
     }
 
     /** Runs the SQL at the end of a message. */
@@ -220,7 +223,7 @@ class DatabaseFeaturesIT extends BesideDatabase {
     @Test
     void shouldBeginAnewWithEmptiedTablesButNotWithOldRows() throws SQLException {
         db.sql("TRUNCATE outbox, outbox_state, outbox_lost, orders, orders_state;" + insert("order-1 {\"id\":\"e1\"}"));
-        assertThat(commands.outbox(db.url(), "").output(1)).contains("add --create");
+        assertThat(embedded(commands.outbox(db.url(), "")).output(1)).contains("add --create");
 
         relay(0);
         mirror(0);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.client.service.ServiceSettings;
@@ -19,7 +20,6 @@ import io.replicatedlog.postgres.messaging.Tracing;
 import io.replicatedlog.postgres.messaging.Transactions;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.Postgres;
-import io.replicatedlog.system.fixture.Program;
 import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -266,7 +266,7 @@ class InboxIT extends BesideDatabase {
 
         for (String command : List.of("inbox --table seen --print-schema", "outbox --table sent --print-schema")) {
             soon().untilAsserted(() -> assertThat(consumer.failure().orElse("")).contains("replicated-log " + command));
-            db.sql(Program.jar(command.split(" ")).output());
+            db.sql(new EmbeddedCommand(command.split(" ")).output());
         }
 
         awaitEffects("a");

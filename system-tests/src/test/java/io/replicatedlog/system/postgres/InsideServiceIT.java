@@ -1,5 +1,6 @@
 package io.replicatedlog.system.postgres;
 
+import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
@@ -158,7 +159,7 @@ class InsideServiceIT extends BesideDatabase {
         db.sql(new Schema("outbox", "outbox").script());
         Path dump = db.dump();
         db.sql(DatabaseCommands.insert("order-1 lost"));
-        commands.outbox(db.url(), "--once --timeout 60").output();
+        embedded(commands.outbox(db.url(), "--once --timeout 60")).output();
         db.restore(dump);
         db.sql("ALTER TABLE outbox DROP CONSTRAINT message_has_at_most_1_mib;"
                 + " INSERT INTO outbox (stream, message) VALUES ('order-2', repeat('x', 1100000))");

@@ -1,12 +1,11 @@
 package io.replicatedlog.system.postgres;
 
+import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.fixture.DatabaseCommands.post;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.Pause;
@@ -21,16 +20,19 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-@Alone
-@Gate
 class MirrorIT extends BesideDatabase {
 
     private static final String ROWS =
             "SELECT stream || ' ' || coalesce(message, data::text) FROM orders ORDER BY log_offset";
 
     private String mirror(String options) {
-        return commands.mirror(db.url(), "--create --once --timeout 60 " + options)
+        return embedded(commands.mirror(db.url(), "--create --once --timeout 60 " + options))
                 .output();
+    }
+
+    /** Launches the jar, whose heap is small. */
+    private void mirrorWithTheJar() {
+        commands.mirror(db.url(), "--create --once --timeout 60").output();
     }
 
     private long append(String stream, String message) {
@@ -63,7 +65,7 @@ class MirrorIT extends BesideDatabase {
         append("order-4", "null");
         append("other", "{}");
 
-        mirror("");
+        mirrorWithTheJar();
 
         assertThat(
                         db.sql(
@@ -80,7 +82,7 @@ class MirrorIT extends BesideDatabase {
         post(log, "streams/order-1", "{'messages':[" + String.join(",", Collections.nCopies(300, "'1'")) + "]}");
         IntStream.range(0, 40).forEach(i -> append("order-2", "[\"€" + "\",\"".repeat(340_000) + "\"]"));
 
-        mirror("");
+        mirrorWithTheJar();
 
         assertThat(db.one("SELECT count(*), count(data) FROM orders")).isEqualTo("340|340");
     }
@@ -172,10 +174,10 @@ class MirrorIT extends BesideDatabase {
 
         assertThat(mirror("")).contains("another consumer has that name");
         assertThat(log.messages("consumer:orders")).hasSize(1);
-        commands.of(
+        embedded(commands.of(
                         "mirror orders order-* --once --consumer copy --database " + db.url(),
                         "log-reader",
-                        "log-consumer:copy")
+                        "log-consumer:copy"))
                 .output();
         assertThat(log.messages("consumer:copy")).singleElement().asString().contains("\"mirror\":true");
     }
@@ -206,12 +208,12 @@ class MirrorIT extends BesideDatabase {
         trimAll();
         String narrower = "mirror orders order-1* --once --rebuild --trimmed keep --database " + db.url();
 
-        assertThat(commands.of(narrower + " --dry-run", DatabaseCommands.OF_MIRROR)
+        assertThat(embedded(commands.of(narrower + " --dry-run", DatabaseCommands.OF_MIRROR))
                         .output())
                 .contains("from order-* to order-1*", "would delete 1 of 3 rows");
         assertThat(db.sql(ROWS)).hasSize(3);
 
-        commands.of(narrower, DatabaseCommands.OF_MIRROR).output();
+        embedded(commands.of(narrower, DatabaseCommands.OF_MIRROR)).output();
         assertThat(db.sql(ROWS)).containsExactly("order-1 a", "order-12 a");
     }
 
@@ -225,8 +227,9 @@ class MirrorIT extends BesideDatabase {
         append("order-4", "new");
         post(log, "erase", "{'streams':'order-2','trimmed':true}");
 
-        assertThat(commands.mirror(db.url(), "").output(1)).contains("the log is trimmed", "--rebuild --trimmed keep");
-        assertThat(commands.mirror(db.url(), "--rebuild").output(1))
+        assertThat(embedded(commands.mirror(db.url(), "")).output(1))
+                .contains("the log is trimmed", "--rebuild --trimmed keep");
+        assertThat(embedded(commands.mirror(db.url(), "--rebuild")).output(1))
                 .contains("has 2 rows below offset", "nothing was changed");
         mirror("--rebuild --trimmed keep");
         assertThat(db.sql(ROWS)).containsExactly("order-1 kept", "order-4 new");
@@ -255,19 +258,19 @@ class MirrorIT extends BesideDatabase {
     void shouldChangeOnlyTheDifferencesInARebuildThroughAPooler() throws IOException {
         List.of("order-1", "order-1", "order-2").forEach(stream -> append(stream, "a"));
         String pooled = db.url(postgres.startPooler());
-        commands.mirror(pooled, "--create --once").output();
+        embedded(commands.mirror(pooled, "--create --once")).output();
         db.sql("CREATE VIEW counted AS SELECT count(*) FROM orders");
         String narrower = "mirror orders order-1 --once --database " + pooled;
 
-        assertThat(commands.of(narrower, DatabaseCommands.OF_MIRROR).output(1))
+        assertThat(embedded(commands.of(narrower, DatabaseCommands.OF_MIRROR)).output(1))
                 .contains("mirrors order-*, not order-1");
-        assertThat(commands.of(narrower + " --rebuild", DatabaseCommands.OF_MIRROR)
+        assertThat(embedded(commands.of(narrower + " --rebuild", DatabaseCommands.OF_MIRROR))
                         .output())
                 .contains("deleted 1 rows, and inserted 0");
         assertThat(db.one("SELECT * FROM counted")).isEqualTo("2");
 
         post(log, "erase", "{'streams':'order-*'}");
-        commands.of(narrower, "log-reader:order-1").output();
+        embedded(commands.of(narrower, "log-reader:order-1")).output();
         assertThat(db.sql(ROWS)).isEmpty();
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.postgres;
 
+import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.fixture.DatabaseCommands.insert;
 import static io.replicatedlog.system.fixture.DatabaseCommands.orders;
 import static io.replicatedlog.system.fixture.DatabaseCommands.post;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class OutboxIT extends BesideDatabase {
 
     private String relay(String options) {
-        return commands.outbox(db.url(), "--create --once --timeout 60 " + options)
+        return embedded(commands.outbox(db.url(), "--create --once --timeout 60 " + options))
                 .output();
     }
 
@@ -64,7 +65,7 @@ class OutboxIT extends BesideDatabase {
                         "-v",
                         "ON_ERROR_STOP=1",
                         "-c",
-                        commands.of("outbox --print-schema").output().replaceFirst("Picked up.*", ""))
+                        embedded(commands.of("outbox --print-schema")).output())
                 .output();
         for (String stream : List.of("", "a b", "..", "ä", "x".repeat(201), "outbox:shop")) {
             assertThatThrownBy(() -> db.sql("INSERT INTO outbox (stream, message) VALUES ('" + stream + "', 'm')"))
@@ -82,7 +83,7 @@ class OutboxIT extends BesideDatabase {
         assertThat(db.one("SELECT unsent, oldest_unsent_seconds < 60, refused, lost FROM outbox_status"))
                 .isEqualTo("4|t|0|0");
 
-        relay("");
+        commands.outbox(db.url(), "--once --timeout 60").output(); // the jar, whose heap is small
         assertThat(orders(log)).hasSize(4).startsWith("order-1 placed");
         assertThat(db.one("SELECT * FROM outbox_status")).isEqualTo("0|0|0|0");
     }
@@ -93,7 +94,7 @@ class OutboxIT extends BesideDatabase {
         String rows = "INSERT INTO outbox (stream, message) SELECT 'order-1', 'm' FROM generate_series(1, %d)";
         relay("");
         db.sql("ALTER TABLE outbox SET (autovacuum_enabled = off);" + rows.formatted(20_000));
-        relay("");
+        commands.outbox(db.url(), "--once --timeout 60").output(); // the jar, whose heap is small
         db.sql(rows.formatted(400));
         long before = rowsRead();
 
@@ -120,20 +121,21 @@ class OutboxIT extends BesideDatabase {
         relay("");
         db.sql(insert("order-1 a", "salary-1 b", "order-1 c", "salary-1 d", "order-2 e"));
 
-        assertThat(commands.outbox(db.url(), "--once").output(1))
+        assertThat(embedded(commands.outbox(db.url(), "--once")).output(1))
                 .contains("The log refuses row 2, which holds back the stream salary-1", "log-writer")
                 .contains("The log has refused 1 row of the table outbox");
         assertThat(orders(log)).containsExactly("order-1 a", "order-1 c", "order-2 e");
         assertThat(db.one("SELECT unsent, refused FROM outbox_status")).isEqualTo("2|1");
 
-        commands.of("outbox shop --once --database " + db.url(), "log-writer", "log-reader")
+        embedded(commands.of("outbox shop --once --database " + db.url(), "log-writer", "log-reader"))
                 .output();
         assertThat(log.messages("salary-1")).containsExactly("b", "d");
-        assertThat(commands.of("outbox shop --once --database " + db.url(), "log-writer")
+        assertThat(embedded(commands.of("outbox shop --once --database " + db.url(), "log-writer"))
                         .output(1))
                 .contains("log-reader:outbox:shop");
         db.sql(insert("order-1 f"));
-        assertThat(commands.of("outbox shop --once --database " + db.url(), "log-writer:order-*", "log-reader")
+        assertThat(embedded(commands.of(
+                                "outbox shop --once --database " + db.url(), "log-writer:order-*", "log-reader"))
                         .output(1))
                 .contains("log-writer:outbox:shop");
         assertThat(db.one("SELECT refused FROM outbox_status")).isEqualTo("0");
@@ -207,14 +209,16 @@ class OutboxIT extends BesideDatabase {
         db.restore(dump);
         db.sql(insert("order-2 masked") + "SELECT outbox_erase('order-1')");
 
-        assertThat(commands.outbox(db.url(), "--pin --create").output(1)).contains("is a copy", "--move-pin");
+        assertThat(embedded(commands.outbox(db.url(), "--pin --create")).output(1))
+                .contains("is a copy", "--move-pin");
         assertThat(orders(log)).containsExactly("order-1 real");
 
-        commands.outbox(db.url(), "--move-pin").output();
+        embedded(commands.outbox(db.url(), "--move-pin")).output();
         assertThat(orders(log)).containsExactly("order-2 masked");
 
         db.sql("TRUNCATE outbox, outbox_state, outbox_lost;" + insert("order-3 of another stage"));
-        assertThat(commands.outbox(db.url(), "--pin --create").output(1)).contains("Check the log's URL");
+        assertThat(embedded(commands.outbox(db.url(), "--pin --create")).output(1))
+                .contains("Check the log's URL");
         assertThat(orders(log)).containsExactly("order-2 masked");
     }
 
@@ -247,7 +251,7 @@ class OutboxIT extends BesideDatabase {
             post(log, "erase", "{'streams':'outbox:*'}");
         }
 
-        String stopped = commands.outbox(db.url(), "--resend 999").output(1);
+        String stopped = embedded(commands.outbox(db.url(), "--resend 999")).output(1);
         assertThat(stopped).contains(cause, "2 unsent rows", "ids from 1 to 2", "also erases the later events");
         db.sql("UPDATE outbox SET sent_at = now() WHERE id = 1");
         relay(stopped.substring(stopped.indexOf("--resend")));
@@ -272,16 +276,16 @@ class OutboxIT extends BesideDatabase {
 
     @Test
     void shouldNameTheRemedyAndNoPassword(@TempDir Path folder) throws IOException {
-        assertThat(commands.outbox(db.url(), "").output(1)).contains("no table outbox", "--create");
+        assertThat(embedded(commands.outbox(db.url(), "")).output(1)).contains("no table outbox", "--create");
         db.sql("CREATE TABLE outbox (id int, stream text)");
-        assertThat(commands.outbox(db.url(), "").output(1)).contains("no complete outbox", "--print-schema");
-        assertThat(commands.outbox(db.url(), "--create").output(1)).contains("Choose another name");
-        assertThat(commands.outbox(db.url().replace("app@", "app:wrong-secret@"), "")
+        assertThat(embedded(commands.outbox(db.url(), "")).output(1)).contains("no complete outbox", "--print-schema");
+        assertThat(embedded(commands.outbox(db.url(), "--create")).output(1)).contains("Choose another name");
+        assertThat(embedded(commands.outbox(db.url().replace("app@", "app:wrong-secret@"), ""))
                         .output(1))
                 .contains("password authentication failed")
                 .doesNotContain("secret");
 
-        assertThat(commands.of("outbox shop postgresql://app:secret@localhost/shop")
+        assertThat(embedded(commands.of("outbox shop postgresql://app:secret@localhost/shop"))
                         .output(2))
                 .contains("Unmatched")
                 .doesNotContain("secret");
@@ -294,13 +298,14 @@ class OutboxIT extends BesideDatabase {
                 .with("PGPASSWORD", "")
                 .with("PGPASSFILE", passwords.toString())
                 .output();
-        assertThat(commands.outbox(secured + cluster.stores.directory().resolve("authority.pem"), "")
+        assertThat(embedded(commands.outbox(secured + cluster.stores.directory().resolve("authority.pem"), ""))
                         .output(1))
                 .contains("SSL error");
-        assertThat(commands.of("outbox other --table order.user --database " + db.url())
+        assertThat(embedded(commands.of("outbox other --table order.user --database " + db.url()))
                         .output(1))
                 .contains("is the outbox shop");
         db.sql("ALTER TABLE \"order\".user DISABLE TRIGGER number_at_commit");
-        assertThat(commands.outbox(db.url(), "--table order.user").output(1)).contains("number_at_commit");
+        assertThat(embedded(commands.outbox(db.url(), "--table order.user")).output(1))
+                .contains("number_at_commit");
     }
 }

@@ -1,14 +1,14 @@
 package io.replicatedlog.system.postgres;
 
-import io.replicatedlog.cli.EmbeddedCommand;
+import static io.replicatedlog.cli.EmbeddedCommand.embedded;
 import static io.replicatedlog.system.fixture.DatabaseCommands.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.released.ReleasedList;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.DatabaseCommands;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -43,7 +43,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(Lifecycle.PER_CLASS)
 @ParameterizedClass
 @MethodSource("tables")
-@Alone
 @Gate
 class ReleasedTablesIT {
 
@@ -61,11 +60,11 @@ class ReleasedTablesIT {
     private Postgres postgres;
     private LibertyNode node;
 
-    /** The migration is optional, so the tables from before it run both ways. */
+    /** The migration is optional, so the older tables run both ways. In the gate, only the test of the migration applies it. */
     static Stream<Arguments> tables() {
         return Stream.concat(
-                Release.WITH_TABLES.andLater().map(recorded -> Arguments.of(recorded, false)),
-                Stream.of(Arguments.of(Release.WITH_TABLES, true)));
+                Release.WITH_TABLES.andLaterOnNodes().map(recorded -> Arguments.of(recorded, false)),
+                Release.IS_GATE ? Stream.empty() : Stream.of(Arguments.of(Release.WITH_TABLES, true)));
     }
 
     @BeforeParameterizedClassInvocation(injectArguments = false)
@@ -215,7 +214,8 @@ class ReleasedTablesIT {
 
     private void assertStops(String command, Db db, String remedy) {
         try (DatabaseCommands commands = new DatabaseCommands(node.url())) {
-            assertThat(commands.of(command + " --once --database " + db.url()).output(1))
+            assertThat(embedded(commands.of(command + " --once --database " + db.url()))
+                            .output(1))
                     .contains(remedy);
         }
     }
@@ -260,7 +260,7 @@ class ReleasedTablesIT {
 
     private void runOnce(String command, Db db) {
         try (DatabaseCommands commands = new DatabaseCommands(node.url())) {
-            commands.of(command + " --once --database " + db.url()).output();
+            embedded(commands.of(command + " --once --database " + db.url())).output();
         }
     }
 

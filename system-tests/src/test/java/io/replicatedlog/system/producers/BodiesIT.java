@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceRequest;
 import io.opentelemetry.proto.common.v1.AnyValue;
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
@@ -49,7 +48,6 @@ import org.junit.jupiter.params.provider.FieldSource;
  * more node runs on the newest Java under {@code /usr/lib/jvm}, or on that of {@code OTHER_JAVA_HOME}. It also sends its own
  * log lines with OTLP, and keeps invalid events by its setting.
  */
-@Alone
 @Gate
 class BodiesIT extends SharedCluster.HealedBeforeEach {
 

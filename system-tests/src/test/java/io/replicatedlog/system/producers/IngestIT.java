@@ -6,12 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
-import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.SharedCluster;
 import jakarta.json.JsonObject;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events through a secondary, and reads by time and as JSON. {@code EventFormatTest} has the forms of bodies. */
-@Alone
 @Gate
 class IngestIT extends SharedCluster.HealedBeforeEach {
 
@@ -311,10 +309,7 @@ class IngestIT extends SharedCluster.HealedBeforeEach {
 
     /** Runs {@code replicated-log}. */
     private static String command(String... arguments) {
-        return Program.java(
-                        "target/replicated-log.jar",
-                        Stream.concat(Stream.of("io.replicatedlog.cli.Main"), Stream.of(arguments))
-                                .toArray(String[]::new))
+        return new EmbeddedCommand(arguments)
                 .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
                 .output();
     }

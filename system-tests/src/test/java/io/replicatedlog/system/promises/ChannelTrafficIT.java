@@ -5,18 +5,14 @@ import static io.replicatedlog.system.fixture.ChannelUse.awaitChannels;
 import static io.replicatedlog.system.fixture.ChannelUse.singleCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.SharedCluster;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The normal replication path: small batches use replication streams. Runs alone, because a stalled node loses its stream. */
+/** The normal replication path: small batches use replication streams. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Alone
-@Gate
 class ChannelTrafficIT extends SharedCluster.HealedBeforeEach {
 
     @Test

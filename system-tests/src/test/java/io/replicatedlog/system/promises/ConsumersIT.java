@@ -3,6 +3,7 @@ package io.replicatedlog.system.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.replicatedlog.cli.EmbeddedCommand;
 import io.replicatedlog.client.AppendOptions;
 import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.LogClient;
@@ -314,9 +315,9 @@ class ConsumersIT extends SharedCluster.HealedBeforeEach {
                                 .anyMatch(line -> line.matches("replicatedlog_consumer_" + pattern)));
     }
 
-    /** Runs the program {@code replicated-log}, and returns its output. */
+    /** Runs a command of {@code replicated-log}, and returns its output. */
     private static String command(String... arguments) {
-        return Program.jar(arguments)
+        return new EmbeddedCommand(arguments)
                 .with("REPLICATEDLOG_URL", cluster.secondary(1).url())
                 .output();
     }

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.SharedCluster;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -17,16 +17,17 @@ import org.junit.jupiter.api.Timeout;
 
 /** Acknowledged entries survive when nodes are killed under load and restart with or without their files. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class DurabilityIT extends SharedCluster.HealedBeforeEach {
 
     @Test
     void shouldKeepAcknowledgedEntriesWhenAllNodesAreKilledAtOnce() {
         long epoch = epoch();
+        primary.append("held by all", 3);
         try (Load load = Load.start(primary)) {
             awaitMoreAcknowledged(load, 300);
             cluster.nodes().forEach(LibertyNode::kill);
+            assertRemembersThePrimary(cluster.secondary(1), "held by all");
             cluster.restart();
             awaitMoreAcknowledged(load, 100);
             load.stop();
@@ -40,59 +41,59 @@ class DurabilityIT extends SharedCluster.HealedBeforeEach {
     }
 
     @Test
-    void shouldCopyTheLogOfTheSecondariesWhenThePrimaryLosesItsDisk() {
+    void shouldWaitForAllSecondariesAndCopyTheirLogWithItsKeysWhenThePrimaryLosesItsDisk() {
+        long keyed = appendWithAKey();
+        List<String> before = primary.messages();
         try (Load load = Load.start(primary)) {
             awaitMoreAcknowledged(load, 300);
             cluster.primary().kill();
+            cluster.secondary(2).kill();
             cluster.primary().moveDataAway();
+            cluster.primary().launch().awaitReady();
+            assertWaitsFor(cluster.secondary(2));
             cluster.restart();
             awaitMoreAcknowledged(load, 100);
             load.stop();
             cluster.awaitAllCaughtUp();
+
             load.check(cluster.nodes());
         }
         assertThat(cluster.primary().logSinceStart()).contains("Copying the log of");
+        assertThat(sameOnEveryNode()).startsWith(before.toArray(String[]::new));
+        assertThat(appendWithAKey()).isEqualTo(keyed);
     }
 
-    @Test
-    void shouldNameTheDeadPrimaryAndThenTheSecondariesThatItWaitsFor() {
-        primary.append("held by two", 3);
-        cluster.primary().kill();
-        assertRemembersThePrimary(cluster.secondary(1), "held by two");
+    private long appendWithAKey() {
+        return primary.send(primary.request("/api/v1/append")
+                        .header("Content-Type", "application/json")
+                        .header("Idempotency-Key", "taken-over")
+                        .POST(BodyPublishers.ofString(LogClient.body("with a key", 2)))
+                        .build())
+                .offset();
+    }
 
-        cluster.secondary(2).kill();
-        cluster.primary().moveDataAway();
-        cluster.primary().launch().awaitReady();
-
-        String waits = cluster.secondary(2).url();
+    private void assertWaitsFor(LibertyNode absent) {
         // The first pre-vote of a new process may end before the running secondary has answered.
         await().atMost(Duration.ofSeconds(20))
                 .untilAsserted(() -> assertThat(reason())
-                        .contains(waits, "replicatedlog.recovery-answers=1")
+                        .contains(absent.url(), "replicatedlog.recovery-answers=1")
                         .doesNotContain(cluster.secondary(1).url()));
         LogClient.Answer refused = primary.append("too early", 1);
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.json().getString("appended")).isEqualTo("no");
         await().atMost(Duration.ofSeconds(10))
-                .until(() -> cluster.primary().logSinceStart().contains(waits));
-
-        cluster.heal();
-
-        assertThat(sameOnEveryNode()).endsWith("held by two");
+                .until(() -> cluster.primary().logSinceStart().contains(absent.url()));
     }
 
-    /** Restarts a secondary while the primary is down. */
-    private static void assertRemembersThePrimary(LibertyNode alone, String lastMessage) {
-        alone.kill();
+    /** Starts a secondary while the primary is down. */
+    private static void assertRemembersThePrimary(LibertyNode alone, String message) {
         alone.launch().awaitReady();
-
         LogClient.Answer refused = alone.client().append("elsewhere", 1);
-
         assertThat(refused.status()).isEqualTo(503);
         assertThat(refused.problem()).isEqualTo("primary-unknown");
         assertThat(refused.json().getString("detail"))
                 .contains(cluster.primary().url());
-        assertThat(alone.client().messages()).endsWith(lastMessage);
+        assertThat(alone.client().messages()).contains(message);
     }
 
     private long epoch() {

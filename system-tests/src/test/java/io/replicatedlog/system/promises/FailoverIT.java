@@ -98,7 +98,7 @@ class FailoverIT {
                 load.history().isThere(held);
                 await().atMost(SOON).until(() -> load.acknowledgedByMajority() >= 50);
 
-                killed.kill();
+                assertUnnoticed(other, killed::kill, load);
                 awaitAppend(other, "after " + times, 2);
 
                 LibertyNode next = leader();
@@ -137,7 +137,7 @@ class FailoverIT {
     }
 
     @Test
-    void shouldFailNoRequestWithAKeyThroughAKillAHangAStopAndAPromotion() {
+    void shouldFailNoRequestWithAKeyThroughAHangAndAPromotion() {
         LibertyNode frozen = leader();
         CompletableFuture<LogClient.Answer> late;
         try {
@@ -153,21 +153,22 @@ class FailoverIT {
         LibertyNode next = other(before);
         assertUnnoticed(
                 before, () -> assertThat(promote(before, next.url()).status()).isEqualTo(200));
-        assertUnnoticed(before, next::stop);
-
-        cluster.restart();
-        awaitSameLogs();
-        LibertyNode killed = leader();
-        assertUnnoticed(other(killed), killed::kill);
     }
 
-    private static void assertUnnoticed(LibertyNode asked, Runnable fault) {
-        try (KeyedWriter writer = new KeyedWriter(asked.client())) {
+    private static void assertUnnoticed(LibertyNode asked, Runnable fault, Load beside) {
+        beside.history().isThere(assertUnnoticed(asked, fault));
+    }
+
+    /** Checks that no append with a key fails because of the fault, and returns their messages. */
+    private static List<String> assertUnnoticed(LibertyNode asked, Runnable fault) {
+        KeyedWriter writer = new KeyedWriter(asked.client());
+        try (writer) {
             await().atMost(SOON).until(() -> writer.answers() > 5);
             fault.run();
             int answers = writer.answers();
             await().atMost(SOON).until(() -> writer.answers() > answers + 5);
         }
+        return writer.sent();
     }
 
     @Test
@@ -243,7 +244,7 @@ class FailoverIT {
         LibertyNode other = other(stopped);
         try (Load load = Load.start(other.client())) {
             await().atMost(SOON).until(() -> load.acknowledged() >= 200);
-            stopped.stop();
+            assertUnnoticed(other, stopped::stop, load);
             assertThat(stopped.log())
                     .as("the node does not wait for a completed leadership transfer")
                     .doesNotContain("Leadership transfer failed");

@@ -14,7 +14,6 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogReplacedException;
 import io.replicatedlog.released.RecordedData;
 import io.replicatedlog.released.Release;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -29,14 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Data and backups of every release: a node of this release opens them and appends to them. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class LastReleaseIT {
 
@@ -76,8 +75,18 @@ class LastReleaseIT {
     @TempDir
     private Path auditor;
 
+    /** The records of the second release include all that those of the first one had. */
+    static Stream<Release> releasesWithoutConsumers() {
+        return Stream.of(Release.BEFORE_STREAMS, Release.WITH_STREAMS)
+                .filter(release -> release.hasStreams() || !Release.IS_GATE);
+    }
+
+    static Stream<Release> releasesWithConsumers() {
+        return Release.WITH_CONSUMERS.andLaterOnNodes();
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"BEFORE_STREAMS", "WITH_STREAMS"})
+    @MethodSource("releasesWithoutConsumers")
     void shouldOpenAndExtendTheDataAndTheBackupOfARelease(Release release) throws IOException {
         RecordedData data = new RecordedData(release);
         List<Entry> entries =
@@ -107,7 +116,7 @@ class LastReleaseIT {
 
     /** {@code StoredDataTest} restores the backups of these releases. */
     @ParameterizedTest
-    @EnumSource(from = "WITH_CONSUMERS")
+    @MethodSource("releasesWithConsumers")
     void shouldContinueTheStreamsTheConsumerAndTheEvidenceOfARelease(Release release) throws Exception {
         RecordedData data = new RecordedData(release);
         List<Entry> entries =

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.ApiDescription;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Refused requests: a primary with narrow limits, whose only secondary never answers. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class LonePrimaryIT {
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.EventClient.Event;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -34,7 +33,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reads of pages, waiting reads, subscriptions, and the entries that each read level shows. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class ReadingIT {
 

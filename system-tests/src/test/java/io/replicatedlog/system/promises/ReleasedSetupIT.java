@@ -2,14 +2,12 @@ package io.replicatedlog.system.promises;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.released.Release;
-import io.replicatedlog.system.fixture.Alone;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The setup of the last release. {@link EarlierSetupsIT} has the others, outside the gate. */
-@Alone
 @Gate
 class ReleasedSetupIT extends ReleasedSetupContract {
 

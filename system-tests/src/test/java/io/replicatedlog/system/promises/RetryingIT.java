@@ -2,8 +2,6 @@ package io.replicatedlog.system.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.replicatedlog.Gate;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -17,10 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Retried appends with an idempotency key, and conditional appends that expect an end offset. */
+/** Retried appends with an idempotency key, and conditional appends that expect an end offset. {@link DurabilityIT} adds a lost disk. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Alone
-@Gate
 class RetryingIT extends SharedCluster.HealedBeforeEach {
 
     @Test
@@ -66,12 +62,10 @@ class RetryingIT extends SharedCluster.HealedBeforeEach {
     /** Another client appends more entries than the log remembers keys for. */
     @Test
     void shouldRefuseARetriedAppendWhoseKeyMayBeForgotten() {
+        appendMoreThanTheLogRemembers(); // the primary ignores an offset that an earlier test's log may have had
         long known = primary.end();
         long offset = append("pushed-out", "{\"message\":\"once\"}").offset();
-        String bulk = LogClient.bulk("of another client", 10_000, 2);
-        for (int i = 0; i < 11; i++) {
-            assertThat(primary.post("/api/v1/append", bulk).status()).isEqualTo(200);
-        }
+        appendMoreThanTheLogRemembers();
         long end = primary.end();
 
         for (LogClient node : List.of(primary, cluster.secondary(1).client())) {
@@ -100,20 +94,6 @@ class RetryingIT extends SharedCluster.HealedBeforeEach {
             assertProblem(node.send(withoutKey), 400, "invalid-condition");
             assertProblem(node.send(repeated(node, "k", "x")), 400, "invalid-condition");
         }
-    }
-
-    @Test
-    void shouldKnowTheKeyAfterThePrimaryLostItsDisk() {
-        long offset = append("taken-over", "{\"message\":\"held by the other\",\"w\":2}")
-                .offset();
-
-        cluster.primary().kill();
-        cluster.primary().moveDataAway();
-        cluster.heal();
-
-        assertThat(append("taken-over", "{\"message\":\"held by the other\",\"w\":2}")
-                        .offset())
-                .isEqualTo(offset);
     }
 
     @ParameterizedTest
@@ -159,6 +139,13 @@ class RetryingIT extends SharedCluster.HealedBeforeEach {
 
         assertThat(answers).filteredOn(answer -> answer.status() == 200).hasSize(1);
         assertThat(answers).filteredOn(answer -> answer.status() == 412).hasSize(19);
+    }
+
+    private void appendMoreThanTheLogRemembers() {
+        String bulk = LogClient.bulk("of another client", 10_000, 2);
+        for (int i = 0; i < 11; i++) {
+            assertThat(primary.post("/api/v1/append", bulk).status()).isEqualTo(200);
+        }
     }
 
     private static void assertProblem(Answer answer, int status, String type) {

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 import io.replicatedlog.Gate;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.released.Release;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.ChannelUse;
 import io.replicatedlog.system.fixture.LastRelease;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -31,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Rolling upgrade: nodes of a recorded release and of this one form a cluster, with either of them as the primary. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class RollingUpgradeIT {
 
@@ -52,7 +50,7 @@ class RollingUpgradeIT {
     private final Map<String, List<String>> streams = Map.of(ORDER, new ArrayList<>(), STOCK, new ArrayList<>());
 
     static Stream<Release> releases() {
-        return Boolean.getBoolean("releases.onlyLast") ? Stream.of(Release.last()) : Stream.of(Release.values());
+        return Release.IS_GATE ? Stream.of(Release.last()) : Stream.of(Release.values());
     }
 
     @ParameterizedTest

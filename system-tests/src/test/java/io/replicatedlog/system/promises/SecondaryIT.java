@@ -7,7 +7,6 @@ import io.replicatedlog.Gate;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.Entry;
 import io.replicatedlog.log.RecordFormat;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
 
 /** Replicate calls to a single secondary, including calls that do not come from a primary. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class SecondaryIT {
 

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.backup.Restore;
-import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.EventClient;
 import io.replicatedlog.system.fixture.LibertyCluster;
@@ -33,7 +32,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Named streams on real nodes. The simulation checks which entries are in a stream, and conditions. */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
-@Alone
 @Gate
 class StreamsIT extends SharedCluster.HealedBeforeEach {
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
+import io.replicatedlog.backup.Restore;
 import io.replicatedlog.released.Release;
 import io.replicatedlog.system.faults.Cuts;
 import io.replicatedlog.system.faults.FaultyLink;
@@ -46,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TrueAnswersIT {
 
     private static final Duration SOON = Duration.ofSeconds(60);
-    private static final int MAX_STREAMS = 8;
+    private static final int MAX_STREAMS = 30;
     private static final int KEYS = 500;
     private static final String OTHER_LOG = new UUID(1, 1).toString();
     private static final String ERASE = "POST /api/v1/erase";
@@ -103,6 +104,9 @@ class TrueAnswersIT {
 
     private static final List<String> LANGUAGES = List.of("python", "node", "java");
 
+    /** The nodes forbid trims, so their log begins with this backup. It lacks its first entries. */
+    private static final Path TRIMMED_BACKUP = Release.WITH_CONSUMERS.file("data/continued.backup");
+
     private static SecuredCluster cluster;
     private static Cuts cuts;
 
@@ -116,16 +120,18 @@ class TrueAnswersIT {
                         "1",
                         "REPLICATEDLOG_PROTECT",
                         "audit",
+                        "REPLICATEDLOG_KEEP",
+                        "forever",
                         "REPLICATEDLOG_IDEMPOTENCY_ENTRIES",
                         Integer.toString(KEYS),
                         "REPLICATEDLOG_MAX_STREAMS",
                         Integer.toString(MAX_STREAMS)));
         cuts = new Cuts(cluster);
+        Restore.run(TRIMMED_BACKUP, cluster.members.get(0).node().data());
         cluster.start();
         LogClient log = cluster.awaitPrimary().admin();
-        long trimmed = send(log, new Row(null, APPEND, "{\"message\":\"old\"}", "Idempotency-Key", "old"))
-                .join()
-                .offset();
+        send(log, new Row(null, APPEND, "{\"message\":\"old\"}", "Idempotency-Key", "old"))
+                .join();
         log.post("/api/v1/append", LogClient.bulk("pushes that key out", KEYS, "all"));
         send(log, new Row(null, APPEND, "{\"message\":\"kept\"}", "Idempotency-Key", "used"))
                 .join();
@@ -135,14 +141,6 @@ class TrueAnswersIT {
         for (int stream = 0; stream < MAX_STREAMS; stream++) {
             log.append("filler-" + stream, "", "all", 5_000);
         }
-        assertThat(log.post("/api/v1/trim", "{\"before\":" + (trimmed + 1) + "}")
-                        .status())
-                .isEqualTo(200);
-        for (Member member : cluster.members) { // only now, after the trim
-            member.node().configure(Map.of("REPLICATEDLOG_KEEP", "forever"));
-            member.node().kill();
-        }
-        cluster.start();
     }
 
     @AfterEach

@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -124,6 +125,9 @@ class RightsIT {
             POST /consumers/billing/errors      | {}                                                  | AWc
             DELETE /consumers/billing           |                                                     | Ac
             """;
+
+    /** Signing a token for each request would take most of the time. */
+    private static final Map<String, String> TOKENS = new HashMap<>();
 
     private static SecuredCluster cluster;
     private static Member primary;
@@ -370,7 +374,8 @@ class RightsIT {
     }
 
     private static LogClient as(Member node, String name, String... roles) {
-        return node.admin().with(cluster.tokens.named(name, roles));
+        return node.admin()
+                .with(TOKENS.computeIfAbsent(name + List.of(roles), any -> cluster.tokens.named(name, roles)));
     }
 
     /** @param body with single quotes */
