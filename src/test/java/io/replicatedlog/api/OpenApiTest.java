@@ -53,11 +53,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares {@code META-INF/openapi.yaml} with the resources. */
+@Tag("slow")
 class OpenApiTest {
 
     private static final JsonObject API = ApiDescription.DOCUMENT;

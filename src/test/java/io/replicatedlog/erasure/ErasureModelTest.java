@@ -36,6 +36,7 @@ import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link PlainLog}, no protected message is gone, and no file has a message that is called gone. No trim and no prune passes a
  * minimum age.
  */
+@Tag("slow")
 class ErasureModelTest {
 
     private static final int SEEDS = 12;

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
@@ -24,6 +25,7 @@ import org.yaml.snakeyaml.Yaml;
  * HTTP clients of the last release, including nodes, still find every path, parameter, member, status and type of problem.
  * {@code OpenApiTest} compares the description that this test reads with the resources.
  */
+@Tag("slow")
 class HttpApiTest {
 
     private static final String PROBLEM = "#/components/responses/problem";

@@ -3,12 +3,14 @@ package io.replicatedlog.released;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption.Predefined;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Programs that use the Java client or its extension for JUnit compile and run as with the last release. An addition that would break programs, such as another
  * component of a record, changes an existing line of the list.
  */
+@Tag("slow")
 class JavaApiTest {
 
     private static final String ROOT = "io.replicatedlog.";

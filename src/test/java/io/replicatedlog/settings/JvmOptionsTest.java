@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The JVM options that every node starts with, and those that an operator adds with {@code JVM_ARGS}. */
+@Tag("slow")
 class JvmOptionsTest {
 
     private static final Path OPTIONS = Path.of("src/main/liberty/config/jvm.options");

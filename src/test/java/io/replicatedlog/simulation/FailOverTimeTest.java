@@ -12,9 +12,11 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How soon three or five nodes with default settings replace a primary, and when they must not. A call takes 2 to 40 ms. */
+@Tag("slow")
 class FailOverTimeTest {
 
     private static final int SEEDS = Seeds.of(40);

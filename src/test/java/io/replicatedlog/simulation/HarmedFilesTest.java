@@ -11,11 +11,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Another program empties, shortens or deletes each file of a directory, alone and in pairs. No acknowledged entry is lost. */
+@Tag("slow")
 class HarmedFilesTest {
     private static final int SEEDS = 2;
     private static final int START = 5;

@@ -24,11 +24,13 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Disks go back to a snapshot. The nodes prevent each loss that a witness knows of in time, and report the others. */
+@Tag("slow")
 class RevertedDisksTest {
     private static final int SEEDS = 20;
 

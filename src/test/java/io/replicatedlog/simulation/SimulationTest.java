@@ -8,10 +8,12 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs many clusters, each with its own faults. The log keeps all guarantees, and each cluster recovers. */
+@Tag("slow")
 class SimulationTest {
 
     /** The number of seeds for each kind. */

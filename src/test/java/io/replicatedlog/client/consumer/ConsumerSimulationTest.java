@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the {@link ConsumerSimulation}. {@code -Dseed=N} repeats one run, and {@code -Dseeds=N} sets their number. */
+@Tag("slow")
 class ConsumerSimulationTest {
 
     private static final int SEEDS = 2 * Integer.getInteger("seeds.percent", 100);

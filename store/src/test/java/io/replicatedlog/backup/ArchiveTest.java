@@ -26,12 +26,14 @@ import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The archive has 30 entries, one each day, in appends of three. The last append begins with an erasure of the stream s1. */
+@Tag("slow")
 class ArchiveTest {
 
     private static final UUID LOG = new UUID(1, 2);

@@ -8,11 +8,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** Dependencies between the packages of the system tests: scenarios use faults and the fixture, faults use the fixture. */
 @AnalyzeClasses(packages = "io.replicatedlog.system")
+@ArchTag("slow")
 class PackagesTest {
 
     private static final String ROOT = "io.replicatedlog.system.";

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of {@code audit} on a log of ten entries. The entries 2 and 3 are in {@code mail-1}; entry 4 is in {@code mail-2}. */
 @Timeout(60)
+@Tag("slow")
 class AuditOfErasuresTest {
 
     private static final String SEAL = "audit seal @evidence --key @key";

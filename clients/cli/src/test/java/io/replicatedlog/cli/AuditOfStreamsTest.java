@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Evidence of chosen streams. Of the first 900 entries, every third is in audit-1, and every ninth but one in ledger. Times are offsets. */
 @Timeout(60)
+@Tag("slow")
 class AuditOfStreamsTest {
 
     private static final String INIT = "audit init @evidence --key @key --streams audit-*,ledger,audit-1";

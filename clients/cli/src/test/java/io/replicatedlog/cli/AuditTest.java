@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands of {@code audit}. In command lines, {@code @} is the test's folder; results have neither it nor the URL. */
 @Timeout(120)
+@Tag("slow")
 class AuditTest {
 
     private static final String SEAL = "seal @evidence --key @key";

@@ -50,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @EnabledOnOs(OS.LINUX)
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
 class EndOfCommandTest {
 
     private static final String STORED = "{'offset':0,'w':1,'acks':1}";

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * something that did not exist when the command was given.
  */
 @Timeout(60)
+@Tag("slow")
 class MistypedArgumentTest {
 
     /** The commands that delete and overwrite nothing, whatever their arguments are. */
@@ -215,8 +217,12 @@ class MistypedArgumentTest {
             box.succeed("copy @backup @archive");
             box.write("archive/20260301T020000Z-7y.keep", "");
         }
-        box.seal();
-        box.init();
+        if (row.command().startsWith("audit") || row.arguments().contains("@evidence")) {
+            box.seal();
+        }
+        if (row.command().equals("init") || row.arguments().contains("@prod")) {
+            box.init();
+        }
         box.url = row.command().startsWith("audit") ? box.log.url() : box.node.url();
         String unknown =
                 "{'type':'urn:replicated-log:problem:no-such-consumer','detail':'check the name','appended':'no'}";

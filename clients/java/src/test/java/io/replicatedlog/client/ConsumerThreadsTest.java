@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer with its real threads and requests. The node has the entries 0 and 1 in the stream {@code orders}. */
 @Timeout(60)
+@Tag("slow")
 class ConsumerThreadsTest {
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -34,12 +34,14 @@ import java.util.UUID;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Events that another mapper, or another version of a class, has written. JSON Binding needs this class to be public. */
+@Tag("slow")
 public class EventPortabilityTest {
     public record Line(long unitCents, String imageURL) {
         public Line {

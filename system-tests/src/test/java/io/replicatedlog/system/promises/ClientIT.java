@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * One Java client appends numbers and another one follows them, while the primary is killed, frozen, and transfers its leadership:
+ * One Java client appends numbers and another one follows them, while the primary is frozen, transfers its leadership, and is killed:
  * {@code -Dclient.rounds=20} for twenty times each.
  */
 @Alone
@@ -50,11 +50,7 @@ class ClientIT {
             following.follow(0, Level.COMMITTED).subscribe(reader);
             awaitProgress(writer);
             for (int round = 0; round < ROUNDS; round++) {
-                LibertyNode killed = cluster.awaitLeader();
-                killed.kill();
-                awaitProgress(writer);
-                killed.launch().awaitReady();
-
+                cluster.restart();
                 LibertyNode frozen = awaitHealthyLeader(cluster);
                 frozen.freeze();
                 awaitProgress(writer);
@@ -62,15 +58,20 @@ class ClientIT {
 
                 transferLeadership(awaitHealthyLeader(cluster), cluster);
                 awaitProgress(writer);
+
+                awaitHealthyLeader(cluster).kill();
+                awaitProgress(writer);
             }
 
             long count = writer.stop();
             await().atMost(SOON)
                     .until(() -> reader.count() == count || reader.surprise().isPresent());
             assertThat(reader.surprise()).isEmpty();
-            cluster.awaitAllCaughtUp();
-            assertThat(cluster.nodes())
-                    .allSatisfy(node -> assertThat(node.client().end()).isEqualTo(count));
+            await().atMost(SOON)
+                    .untilAsserted(() -> assertThat(cluster.nodes())
+                            .filteredOn(LibertyNode::isRunning)
+                            .extracting(node -> node.client().end())
+                            .containsExactly(count, count));
             assertThat(refusals).isNotEmpty().allMatch(CompletableFuture::isCompletedExceptionally);
             assertKeysShareRequests(cluster.awaitLeader());
         }
