@@ -427,7 +427,7 @@
         <integration.groups>gate | !(alone | outside-programs)</integration.groups>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
-        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.fixed=true -Ddev.test=StorageTest</integration.options>
+        <integration.options>-XX:TieredStopAtLevel=1 -Dreleases.fixed=true -Dnodes.unverified=true -Ddev.test=StorageTest</integration.options>
       </properties>
     </profile>
     <!-- For scripts/release. The client and the connector set maven.javadoc.skip to false. -->

@@ -158,6 +158,12 @@
       </plugin>
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- Otherwise each use of the class Json searches the whole class path. -->
+            <jakarta.json.provider>org.eclipse.parsson.JsonProviderImpl</jakarta.json.provider>
+          </systemPropertyVariables>
+        </configuration>
         <executions>
           <execution>
             <id>integration-tests</id>

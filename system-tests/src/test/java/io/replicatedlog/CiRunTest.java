@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,11 +57,21 @@ class CiRunTest {
     @TempDir
     private Path folder;
 
-    @BeforeEach
-    void makeACheckout() throws IOException {
+    /** The interpreter itself, because a version manager's script on the path takes longer than the programs. */
+    private static Path python;
+
+    @BeforeAll
+    static void findPython() {
         assumeTrue(
                 Command.succeeds("python3", "-c", "import sys; assert sys.version_info >= (3, 10)"),
                 "needs Python 3.10");
+        python = Path.of(new Program("python3", "-c", "import sys; print(sys.executable)")
+                .output()
+                .strip());
+    }
+
+    @BeforeEach
+    void makeACheckout() throws IOException {
         for (String name :
                 ".ci/install .ci/lint .ci/clients .ci/containers .ci/language-server scripts/release lab bin/mvn bin/npm bin/promtool bin/git"
                         .split(" ")) {
@@ -69,6 +80,7 @@ class CiRunTest {
         program(
                 "bin/nice",
                 "#!/bin/sh\n[ $# = 0 ] || { shift 2; exec \"$@\"; }\n"); // a busy machine would starve a stage
+        Files.createSymbolicLink(folder.resolve("checkout/bin/python3"), python);
         program(".ci/run", Files.readString(Path.of(".ci/run")));
         program(".ci/results.py", Files.readString(Path.of(".ci/results.py")));
         program(".ci/launches.py", Files.readString(Path.of(".ci/launches.py")));

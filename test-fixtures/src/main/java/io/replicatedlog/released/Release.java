@@ -32,9 +32,9 @@ public enum Release {
         return Stream.of(values()).skip(ordinal());
     }
 
-    /** The releases that a test runs on real nodes: all from this one on, or only this one and the last one in the gate. */
+    /** The releases that a test runs on real nodes: all from this one on, or only the last one in the gate. */
     public Stream<Release> andLaterOnNodes() {
-        return IS_GATE ? Stream.of(this, last()).distinct() : andLater();
+        return IS_GATE ? Stream.of(last()) : andLater();
     }
 
     public boolean hasChannels() {

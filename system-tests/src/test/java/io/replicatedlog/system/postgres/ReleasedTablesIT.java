@@ -64,7 +64,7 @@ class ReleasedTablesIT {
     static Stream<Arguments> tables() {
         return Stream.concat(
                 Release.WITH_TABLES.andLaterOnNodes().map(recorded -> Arguments.of(recorded, false)),
-                Release.IS_GATE ? Stream.empty() : Stream.of(Arguments.of(Release.WITH_TABLES, true)));
+                Stream.of(Arguments.of(Release.WITH_TABLES, !Release.IS_GATE)));
     }
 
     @BeforeParameterizedClassInvocation(injectArguments = false)

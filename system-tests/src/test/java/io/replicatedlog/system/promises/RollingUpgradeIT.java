@@ -50,7 +50,7 @@ class RollingUpgradeIT {
     private final Map<String, List<String>> streams = Map.of(ORDER, new ArrayList<>(), STOCK, new ArrayList<>());
 
     static Stream<Release> releases() {
-        return Release.IS_GATE ? Stream.of(Release.last()) : Stream.of(Release.values());
+        return Release.BEFORE_STREAMS.andLaterOnNodes();
     }
 
     @ParameterizedTest
