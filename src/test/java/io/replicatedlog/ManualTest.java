@@ -76,7 +76,7 @@ class ManualTest {
                 .orElseThrow()
                 .group(1);
 
-        assertThat(text("CHANGELOG.md").lines().filter(line -> line.startsWith("## ")))
+        assertThat(text("CHANGELOG.md").lines().filter(line -> line.matches("## \\d.*")))
                 .first()
                 .isEqualTo("## " + version);
         assertThat(text("Containerfile")).contains("image.version=\"" + version + "\"");

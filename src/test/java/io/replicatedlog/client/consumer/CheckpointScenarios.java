@@ -22,7 +22,7 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
 
     private final Timeline time = new Timeline();
     private final SimulatedLog log = new SimulatedLog(time);
-    private final SimulatedDatabase database = new SimulatedDatabase(false);
+    private final SimulatedDatabase database = new SimulatedDatabase("own", false);
     private final Instance owner = new Instance("a");
     private final Instance other = new Instance("b");
     private final long pauseAt;
@@ -49,6 +49,8 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
                         CheckpointScenarios::trimDuringCatchUp,
                         CheckpointScenarios::rewindDuringCatchUp,
                         CheckpointScenarios::restoreLogDuringCatchUp,
+                        CheckpointScenarios::restoreLogDuringReprocessing,
+                        CheckpointScenarios::restoreLogAfterDeadLetterOfCatchUp,
                         CheckpointScenarios::commitLostEventDuringClaim,
                         CheckpointScenarios::takeOverDuringClaim,
                         CheckpointScenarios::returnDuringComparison,
@@ -136,16 +138,35 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
         check(EFFECT, position().next() == 0, position()::toString);
     }
 
+    private void restoreLogDuringReprocessing() {
+        owner.store(10, "");
+        int backup = log.end();
+        rewind(0);
+        other.takeOver(0);
+        log.restore(backup);
+        other.takeOver(10);
+        check(EFFECT, position().next() == 0, position()::toString);
+    }
+
+    private void restoreLogAfterDeadLetterOfCatchUp() {
+        owner.store(10, "");
+        int backup = log.end();
+        database.restore(1);
+        other.takeOver(10);
+        other.takeOver(0);
+        other.store(10, ",\"failed\":1");
+        log.restore(backup);
+        other.takeOver(10);
+        check(EFFECT, position().next() == 0, position()::toString);
+    }
+
     private void commitLostEventDuringClaim() {
         Attempt lost = entry(log.append("order-1", "lost"));
         log.restore((int) lost.offset());
         pause(() -> owner.handle(lost));
         other.takeOver(0);
         other.reconcile();
-        check(
-                STOPS,
-                database.rows().isEmpty() == other.rules.tenureOf(entry(0)).isPresent(),
-                database.rows()::toString);
+        check(STOPS, database.rows().isEmpty() == other.rules.termOf(entry(0)).isPresent(), database.rows()::toString);
     }
 
     private void takeOverDuringClaim() {
@@ -209,7 +230,13 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
             this.name = name;
             PositionLog positions = new SimulatedPositionLog(log, CheckpointScenarios.this, () -> catchUps++);
             this.rules = new CheckpointRules(
-                    BILLING, false, name, positions, database.connect(CheckpointScenarios.this), text -> {});
+                    BILLING,
+                    false,
+                    name,
+                    positions,
+                    database.connect(CheckpointScenarios.this),
+                    time::nowMs,
+                    text -> {});
         }
 
         void takeOver(long next, String... fields) {
@@ -227,7 +254,7 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
                     .formatted(
                             next, log.position().map(StoredPosition::generation).orElse(0L), name, fields);
             long expected = log.lastPosition().map(last -> last.offset() + 1).orElse(0L);
-            String marked = rules.offer(position, new Bookmark(log.id, expected), isOwner);
+            String marked = rules.beforeAppend(position, new Bookmark(log.id, expected), isOwner);
             if (isOwner) {
                 reconcile();
             }
@@ -235,15 +262,15 @@ final class CheckpointScenarios implements SimulatedDatabase.Calls {
         }
 
         void reconcile() {
-            attempt(rules::reconcile);
+            attempt(() -> rules.reconcile(true));
         }
 
         void handle(Delivery entry) {
-            attempt(() -> ((HeldClaim) rules.tenureOf(entry).orElseThrow().claim()).handleOnce(entry, false, () -> {}));
+            attempt(() -> ((HeldClaim) rules.termOf(entry).orElseThrow().claim()).handleOnce(entry, false, () -> {}));
         }
 
         boolean skips(Delivery entry) {
-            return rules.tenureOf(entry).orElseThrow().skips(entry);
+            return rules.termOf(entry).orElseThrow().skips(entry);
         }
 
         private void attempt(Runnable step) {

@@ -23,6 +23,8 @@ final class InboxInvariants implements SimulatedInstance.Observer {
     static final String ORDER = "the effects of a stream are in order";
     static final String NEEDED = "a catch-up has a cause";
     static final String SETTLES = "the consumer reaches the end and rests";
+    static final String ONCE = "no database handles an event twice, also after its inbox was pruned";
+    static final String CONFLICT = "instances report two databases if, and only if, they have them";
     static final String STOPS = "lost events without an id stop the consumer at the first one";
 
     final EntryAccounts accounts;
@@ -120,15 +122,6 @@ final class InboxInvariants implements SimulatedInstance.Observer {
         losses++;
         skips.values().removeIf(skip -> skip.at() >= log.end());
         accounts.forgetFrom(log.end());
-    }
-
-    /** An entry that a catch-up has made a dead letter is known only by its record. A restore of the log can lose that. */
-    void losingFrom(long end) {
-        log.of(BILLING.failedStream())
-                .filter(record -> record.offset() >= end)
-                .map(record -> event(entryOf(record)))
-                .filter(everCommitted::contains)
-                .forEach(excused::add);
     }
 
     void catchingUp() {

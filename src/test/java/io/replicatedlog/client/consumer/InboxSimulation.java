@@ -46,7 +46,7 @@ final class InboxSimulation implements SimulatedInstance.Network {
 
     private InboxSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L); // close seeds start with similar numbers
-        database = new SimulatedDatabase(random.nextInt(4) > 0);
+        database = new SimulatedDatabase("own", random.nextInt(4) > 0);
         invariants = new InboxInvariants(log, database);
         operator = new SimulatedOperator(time, log, invariants.accounts);
         hasSlowCalls = random.nextBoolean();
@@ -148,9 +148,9 @@ final class InboxSimulation implements SimulatedInstance.Network {
                 invariants);
         checkpoints.start();
         instance.network = this;
-        instance.handler = (self, attempt) -> checkpoints.awaitTenure(
+        instance.handler = (self, attempt) -> checkpoints.awaitTerm(
                 attempt,
-                tenure -> tenure.ifPresentOrElse(
+                term -> term.ifPresentOrElse(
                         held -> self.after(delayMs(), () -> handle(self, attempt, held)),
                         () -> self.findUnavailable(attempt, 1, 0)));
         instances[slot] = instance;
@@ -160,11 +160,11 @@ final class InboxSimulation implements SimulatedInstance.Network {
         return time.nowMs() < databaseAwayUntilMs;
     }
 
-    private void handle(SimulatedInstance instance, Attempt attempt, CheckpointRules.Tenure tenure) {
+    private void handle(SimulatedInstance instance, Attempt attempt, Term term) {
         try {
-            if (!tenure.skips(attempt)) {
+            if (!term.skips(attempt)) {
                 failIf(isDatabaseAway());
-                ((HeldClaim) tenure.claim()).handleOnce(attempt, instance.options.isParallel(), () -> {
+                ((HeldClaim) term.claim()).handleOnce(attempt, instance.options.isParallel(), () -> {
                     if (hasFaults && hasBadEvents && random.nextInt(5) == 0) {
                         throw new IllegalArgumentException("a bad event");
                     }
@@ -256,7 +256,7 @@ final class InboxSimulation implements SimulatedInstance.Network {
                                 .anyMatch(entry -> entry.offset() >= log.start && entry.offset() < end));
         List<Entry> lost = List.copyOf(log.entries.subList(end, log.end()));
         if (isBackup && lost.stream().allMatch(entry -> entry.timestamp() < time.nowMs())) {
-            invariants.losingFrom(end);
+
             log.restore(end);
             invariants.restored();
             lost.stream()

@@ -1,7 +1,10 @@
 package io.replicatedlog.client.consumer;
 
+import static io.replicatedlog.client.consumer.ErasedCopiesSimulation.COPIES;
+import static io.replicatedlog.client.consumer.InboxInvariants.CONFLICT;
 import static io.replicatedlog.client.consumer.InboxInvariants.EFFECT;
 import static io.replicatedlog.client.consumer.InboxInvariants.NEEDED;
+import static io.replicatedlog.client.consumer.InboxInvariants.ONCE;
 import static io.replicatedlog.client.consumer.InboxInvariants.ORDER;
 import static io.replicatedlog.client.consumer.InboxInvariants.SETTLES;
 import static io.replicatedlog.client.consumer.InboxInvariants.SKIPPED;
@@ -29,44 +32,43 @@ class InboxSimulationTest {
                         "claim a database that is behind",
                         EFFECT,
                         CheckpointRules.class,
-                        "history.isBehind(position.get()) || isOwn",
-                        "isOwn"),
+                        "|| history.isBehind(position) ||",
+                        "||"),
                 new Mutant(
                         "continue in place after a lost claim",
                         ORDER,
                         CheckpointRules.class,
-                        "|| isOwn && hasLostClaim",
+                        "|| current.hasClaimed()",
                         ""),
                 new Mutant(
-                        "trust the database while idle", EFFECT, CheckpointRules.class, "held.claim().verify();", ""),
+                        "trust the database while idle",
+                        EFFECT,
+                        CheckpointRules.class,
+                        "current.claim().verify();",
+                        ""),
                 new Mutant(
                         "leave every comparison to the owner",
                         EFFECT,
                         CheckpointRules.class,
-                        "(!seen.equals(before) || seen.equals(compared))",
+                        "(!seen.equals(before) || seen.equals(compared) || conflict.silencesStandby())",
                         "before != null"),
                 new Mutant(
                         "store only the first checkpoint",
                         NEEDED,
                         CheckpointRules.class,
-                        "current == settled ||",
+                        "due == settled ||",
                         "current != null ||"),
                 new Mutant(
                         "keep a claim through a rewind",
                         SETTLES,
                         CheckpointRules.class,
-                        "&& offer.term().generation == generation",
+                        "&& term.generation == generation",
                         ""),
-                new Mutant(
-                        "mark no position",
-                        EFFECT,
-                        CheckpointRules.class,
-                        "PositionHistory.marked(position, expected)",
-                        "position"),
+                new Mutant("mark no position", EFFECT, Term.class, "PositionHistory.marked(json, expected)", "json"),
                 new Mutant(
                         "deliver the skipped ranges",
                         SKIPPED,
-                        CheckpointRules.class,
+                        Term.class,
                         "first.skipped().contains(entry.offset())",
                         "false"),
                 new Mutant(
@@ -119,15 +121,15 @@ class InboxSimulationTest {
                         "keep a claim through a takeover",
                         NEEDED,
                         CheckpointRules.class,
-                        "isOwner && offer != null",
-                        "offer != null"),
+                        "isOwner && term != null",
+                        "term != null"),
                 new Mutant(
                         "compare an old checkpoint with newer positions",
                         NEEDED,
                         CheckpointRules.class,
                         "!isOwn && !last.contains(newest)",
                         "false"),
-                new Mutant("skip a retried entry", EFFECT, CheckpointRules.class, "entry.generation() >= 0 &&", ""),
+                new Mutant("skip a retried entry", EFFECT, Term.class, "entry.generation() >= 0 &&", ""),
                 new Mutant(
                         "replace the checkpoint before the search for lost events",
                         STOPS,
@@ -141,15 +143,21 @@ class InboxSimulationTest {
                         "claim.verify();",
                         ""),
                 new Mutant(
-                        "forget a catch-up when the log is restored",
+                        "forget a rewind when the log is restored",
                         EFFECT,
                         PositionHistory.class,
                         "OffsetRanges.between(checkpoint.orElseThrow().stored().next(), position.next())",
                         "new OffsetRanges()"),
                 new Mutant(
-                        "keep the skipped ranges after a rewind",
+                        "forget the dead letters of a lost catch-up",
                         EFFECT,
                         PositionHistory.class,
+                        "entries.below(position.next())",
+                        "entries.below(0)"),
+                new Mutant(
+                        "keep the skipped ranges after a rewind",
+                        EFFECT,
+                        CatchUp.class,
                         "&& own.longValue() == generation",
                         ""),
                 new Mutant(
@@ -183,12 +191,7 @@ class InboxSimulationTest {
                         CheckpointRules.class,
                         "store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> { requireKnownEntries(history, claim);",
                         "Optional.of(store).filter(any -> store.lastWithoutId(Long.MAX_VALUE).filter(history::hasLost).isEmpty()).flatMap(any -> store.claim(stored, first.toJson())).ifPresent(claim -> {"),
-                new Mutant(
-                        "act for a term that has ended",
-                        NEEDED,
-                        CheckpointRules.class,
-                        "&& latest.term() == current.term()",
-                        ""),
+                new Mutant("act for a term that has ended", NEEDED, CheckpointRules.class, "&& term == current", ""),
                 new Mutant(
                         "lose the retry of a trimmed record in silence",
                         EFFECT,
@@ -233,5 +236,77 @@ class InboxSimulationTest {
     @Tag("mutants")
     void shouldCatch(Mutant mutant, @TempDir Path classes) throws Exception {
         mutant.assertCaughtBy(InboxSimulation.class, MUTANT_SEEDS, classes);
+    }
+
+    static Stream<Mutant> mutantsOfTwoDatabases() {
+        return Stream.of(
+                new Mutant(
+                        "follow the catch-up of another database",
+                        ONCE,
+                        PositionHistory.class,
+                        "skippedFrom(position.next(), until);",
+                        "published;"),
+                new Mutant(
+                        "take a reply for a forward rewind",
+                        EFFECT,
+                        PositionHistory.class,
+                        "missing.addAll(passed);",
+                        ""),
+                new Mutant(
+                        "reply to no catch-up",
+                        CONFLICT,
+                        CheckpointRules.class,
+                        "noteConflict(history.needlessCatchUp())",
+                        "false"),
+                new Mutant("ask again at once", SETTLES, CheckpointRules.class, "|| conflict.silencesStandby()", ""),
+                new Mutant(
+                        "trust a claim that no successor has revoked",
+                        CONFLICT,
+                        CheckpointRules.class,
+                        "current.holdsClaim() && isOwner",
+                        "current.holdsClaim()"));
+    }
+
+    @Test
+    void shouldKeepTwoDatabasesApart() {
+        Seeds.each(60, random -> TwoDatabasesSimulation.run(random.nextLong()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutantsOfTwoDatabases")
+    @Tag("exhaustive")
+    @Tag("mutants")
+    void shouldCatchWithTwoDatabases(Mutant mutant, @TempDir Path classes) throws Exception {
+        mutant.assertCaughtBy(TwoDatabasesSimulation.class, MUTANT_SEEDS, classes);
+    }
+
+    static Stream<Mutant> mutantsOfErasures() {
+        return Stream.of(
+                new Mutant(
+                        "judge a copy by its offset alone",
+                        COPIES,
+                        ErasedEntries.class,
+                        "|| timestamp < belowTime",
+                        ""),
+                new Mutant("delete the copy of a resent event", COPIES, ErasureSearch.class, "kept.add(copy);", ""),
+                new Mutant(
+                        "erase one entry by its new offset",
+                        COPIES,
+                        ErasureSearch.class,
+                        "copiesOf(List.of(entry)).get(0)",
+                        "EntryMark.of(entry)"));
+    }
+
+    @Test
+    void shouldEraseTheCopiesThatTheLogErases() {
+        Seeds.each(300, random -> ErasedCopiesSimulation.run(random.nextLong()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mutantsOfErasures")
+    @Tag("exhaustive")
+    @Tag("mutants")
+    void shouldCatchWithErasures(Mutant mutant, @TempDir Path classes) throws Exception {
+        mutant.assertCaughtBy(ErasedCopiesSimulation.class, MUTANT_SEEDS, classes);
     }
 }

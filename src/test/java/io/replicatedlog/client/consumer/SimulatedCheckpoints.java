@@ -25,7 +25,12 @@ final class SimulatedCheckpoints {
             SimulatedInstance instance, PositionLog log, CheckpointStore store, InboxInvariants invariants) {
         this.instance = instance;
         this.invariants = invariants;
-        this.rules = new CheckpointRules(SimulatedLog.BILLING, false, instance.name, log, store, instance.reports::add);
+        this.rules = new CheckpointRules(
+                SimulatedLog.BILLING, false, instance.name, log, store, instance::nowMs, instance.reports::add);
+    }
+
+    Optional<String> conflict() {
+        return rules.conflict();
     }
 
     void start() {
@@ -41,7 +46,7 @@ final class SimulatedCheckpoints {
     }
 
     private void before(String position, Bookmark expected, Consumer<String> send) {
-        String marked = rules.offer(position, expected, instance.rules.isOwner());
+        String marked = rules.beforeAppend(position, expected, instance.rules.isOwner());
         if (instance.rules.isOwner()) {
             afterNextRun(instance.options.leaseMs() / 6, isInTime -> {
                 invariants.mayCatchUp |= !isInTime && !marked.equals(position);
@@ -52,11 +57,11 @@ final class SimulatedCheckpoints {
         }
     }
 
-    void awaitTenure(Delivery entry, Consumer<Optional<CheckpointRules.Tenure>> then) {
-        if (rules.tenureOf(entry).isPresent()) {
-            then.accept(rules.tenureOf(entry));
+    void awaitTerm(Delivery entry, Consumer<Optional<Term>> then) {
+        if (rules.termOf(entry).isPresent()) {
+            then.accept(rules.termOf(entry));
         } else {
-            afterNextRun(CHECK_PERIOD_MS, any -> then.accept(rules.tenureOf(entry)));
+            afterNextRun(CHECK_PERIOD_MS, any -> then.accept(rules.termOf(entry)));
         }
     }
 
@@ -82,7 +87,7 @@ final class SimulatedCheckpoints {
     private boolean reconcile() {
         int losses = invariants.losses;
         try {
-            rules.reconcile();
+            rules.reconcile(instance.rules.isOwner());
             return true;
         } catch (HandlerUnavailableException e) {
             String[] remedy = e.getMessage().split(SimulatedDatabase.FORGET);

@@ -1,5 +1,6 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,15 +29,20 @@ final class SimulatedDatabase {
 
     /** Runs a blocking call, which may be slow, and may fail before or after its effect. */
     interface Calls {
+        Calls RELIABLE = Supplier::get;
+
         <T> T run(Supplier<T> call);
     }
 
     final boolean hasIds;
 
     private final List<Commit> commits = new ArrayList<>(List.of(new Commit(0, 0, Optional.empty(), Map.of())));
+    private final String name;
+    private final Map<EntryMark, EntryMark> links = new HashMap<>();
     private int claims;
 
-    SimulatedDatabase(boolean hasIds) {
+    SimulatedDatabase(String name, boolean hasIds) {
+        this.name = name;
         this.hasIds = hasIds;
     }
 
@@ -60,6 +66,15 @@ final class SimulatedDatabase {
     void forgetFrom(long offset) {
         Map<String, Row> rows = new HashMap<>(rows());
         rows.values().removeIf(row -> row.mark().offset() >= offset);
+        commit(rows);
+    }
+
+    /** Runs the manual's statement for rows of any age. */
+    void prune() {
+        long next =
+                checkpoint().map(json -> Checkpoint.parse(json).stored().next()).orElse(0L);
+        Map<String, Row> rows = new HashMap<>(rows());
+        rows.values().removeIf(row -> row.mark().offset() < next);
         commit(rows);
     }
 
@@ -92,6 +107,20 @@ final class SimulatedDatabase {
                         .map(Row::mark)
                         .filter(mark -> !hasIds && mark.offset() < below)
                         .max(Comparator.comparingLong(EntryMark::offset)));
+            }
+
+            @Override
+            public String name() {
+                return name;
+            }
+
+            @Override
+            public List<EntryMark> firstDeliveries(List<FeedEvent.Entry> entries) {
+                return entries.stream()
+                        .map(entry -> Optional.ofNullable(rows().get(entry.message()))
+                                .map(Row::mark)
+                                .orElse(links.getOrDefault(EntryMark.of(entry), EntryMark.of(entry))))
+                        .toList();
             }
 
             @Override
@@ -143,6 +172,9 @@ final class SimulatedDatabase {
                 lastByStream.put(isParallel ? entry.stream() : ANY_STREAM, entry.message());
             }
             sinceCheckpoint.add(entry.message());
+            links.put(
+                    new EntryMark(entry.offset(), entry.timestamp()),
+                    rows().get(entry.message()).mark());
         }
 
         @Override

@@ -26,8 +26,18 @@ record SimulatedPositionLog(SimulatedLog log, SimulatedDatabase.Calls calls, Run
                         throw new HandlerUnavailableException("the log lacks these offsets");
                     }
                     return List.copyOf(log.entries.subList((int) from, (int) end)).stream()
-                            .filter(entry -> entry.stream().startsWith(prefix));
+                            .filter(entry -> entry.stream().startsWith(prefix))
+                            .map(entry -> log.erased.contains(entry.offset())
+                                    ? new Entry(log.id, entry.offset(), 0, entry.timestamp(), entry.stream(), "")
+                                    : entry);
                 });
+    }
+
+    @Override
+    public long offsetAt(long timeMs) {
+        return calls.run(() -> log.entries.stream()
+                .takeWhile(entry -> entry.timestamp() < timeMs)
+                .count());
     }
 
     @Override

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Finds a mapper for an application that has given none. It uses reflection, so that the client depends on none of them. Thread-safe. */
 final class DefaultMappers extends ClassValue<EventMapper> {
@@ -39,13 +40,13 @@ final class DefaultMappers extends ClassValue<EventMapper> {
         throw missing;
     }
 
-    static EventMapper among(Function<Class<?>, Optional<?>> beans, Class<?> events) {
+    static EventMapper among(Function<Class<?>, Optional<?>> beans, Class<?> events, Predicate<String> isChosen) {
         for (String name : List.of(JACKSON_3, JACKSON_2, JSON_BINDING)) {
             try {
                 Class<?> type = Class.forName(name, false, loaderOf(events));
                 Optional<?> bean = beans.apply(type);
                 if (bean.isPresent()) {
-                    return of(type, bean.get());
+                    return of(type, bean.get(), isChosen);
                 }
             } catch (ReflectiveOperationException e) {
                 // The application does not have this library.
@@ -87,13 +88,18 @@ final class DefaultMappers extends ClassValue<EventMapper> {
     }
 
     private static EventMapper of(Class<?> type, Object mapper) throws NoSuchMethodException {
+        return of(type, mapper, feature -> false);
+    }
+
+    private static EventMapper of(Class<?> type, Object mapper, Predicate<String> isChosen)
+            throws NoSuchMethodException {
         boolean isJackson = !JSON_BINDING.equals(type.getName());
         Method write = type.getMethod(isJackson ? "writeValueAsString" : "toJson", Object.class);
         Method read = type.getMethod(isJackson ? "readValue" : "fromJson", String.class, Class.class);
         EventMapper.Reading plain = (json, target) -> call(mapper, read, json, target);
         return new EventMapper(
                 event -> (String) call(mapper, write, event),
-                isJackson ? jacksonReading(type, mapper).orElse(plain) : plain);
+                isJackson ? jacksonReading(type, mapper, isChosen).orElse(plain) : plain);
     }
 
     /**
@@ -102,7 +108,8 @@ final class DefaultMappers extends ClassValue<EventMapper> {
      *
      * @return empty if this version of Jackson lacks one of the methods
      */
-    private static Optional<EventMapper.Reading> jacksonReading(Class<?> type, Object mapper) {
+    private static Optional<EventMapper.Reading> jacksonReading(
+            Class<?> type, Object mapper, Predicate<String> isChosen) {
         boolean isJackson3 = JACKSON_3.equals(type.getName());
         try {
             Method readerFor = type.getMethod("readerFor", Class.class);
@@ -124,6 +131,7 @@ final class DefaultMappers extends ClassValue<EventMapper> {
                                 .getField("ADJUST_DATES_TO_CONTEXT_TIME_ZONE")
                                 .get(null));
             }
+            switches.values().removeIf(feature -> isChosen.test(feature.toString()));
             Method read = readers.getMethod("readValue", String.class);
             return Optional.of((json, target) -> {
                 Object reader = call(mapper, readerFor, target);

@@ -150,4 +150,15 @@ final class EventClasses<E> {
     void reportSkipped(String type) {
         skipped.report(type);
     }
+
+    Class<E> root() {
+        return root;
+    }
+
+    String jsonName(E event, String field) {
+        return reader.namesOf(event.getClass())
+                .match(field, ClientJson.object(toMessage(event)))
+                .map(FieldNames.Match::name)
+                .orElse(field);
+    }
 }

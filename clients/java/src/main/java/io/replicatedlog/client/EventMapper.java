@@ -3,6 +3,7 @@ package io.replicatedlog.client;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The application's conversion between objects and JSON, for {@link Events}. Both functions must be thread-safe:
@@ -21,9 +22,20 @@ public record EventMapper(Writing writing, Reading reading) {
      * @param events a class whose loader knows the application's libraries
      */
     public static EventMapper among(Function<Class<?>, Optional<?>> beans, Class<?> events) {
+        return among(beans, events, feature -> false);
+    }
+
+    /**
+     * Returns the mapper like {@link #among(Function, Class)}. That method turns two defaults of Jackson off for reading, and a mapper does not
+     * tell whether the application has chosen them.
+     *
+     * @param isChosen takes the name of such a feature, such as {@code FAIL_ON_NULL_FOR_PRIMITIVES}; true leaves it as the mapper has it
+     */
+    public static EventMapper among(
+            Function<Class<?>, Optional<?>> beans, Class<?> events, Predicate<String> isChosen) {
         return beans.apply(EventMapper.class)
                 .map(EventMapper.class::cast)
-                .orElseGet(() -> DefaultMappers.among(beans, events));
+                .orElseGet(() -> DefaultMappers.among(beans, events, isChosen));
     }
 
     /** Converts an object to JSON. */

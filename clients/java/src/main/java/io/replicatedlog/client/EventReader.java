@@ -19,8 +19,8 @@ import java.util.function.BiFunction;
 
 /** Reads an event that may come from another mapper. A message that suits this mapper is passed on unchanged, once. Thread-safe. */
 final class EventReader {
-    /** The typed outbox adds these to each event. */
-    static final List<String> OUTBOX_FIELDS = List.of("eventId", "eventTime", "traceparent");
+    /** The typed outbox adds these to events. */
+    static final List<String> OUTBOX_FIELDS = List.of("eventId", "eventTime", "traceparent", "formerEventIds");
 
     private final EventMapper.Reading mapper;
     private final boolean hasOwnType;
@@ -145,7 +145,7 @@ final class EventReader {
                 && (!OUTBOX_FIELDS.contains(name) || match.field().getName().equals(name));
     }
 
-    private FieldNames namesOf(Class<?> type) {
+    FieldNames namesOf(Class<?> type) {
         return names.computeIfAbsent(type, any -> new FieldNames(type, mapper));
     }
 

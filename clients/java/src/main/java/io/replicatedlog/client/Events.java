@@ -229,6 +229,16 @@ public class Events<E> {
         return classes.toMessage(event);
     }
 
+    /** Returns the class or the sealed interface of these events. */
+    public Class<E> type() {
+        return classes.root();
+    }
+
+    /** Returns the name that the mapper gives to a Java field of an event, such as {@code event_id} for {@code eventId}. */
+    public String jsonName(E event, String field) {
+        return classes.jsonName(event, field);
+    }
+
     /** Returns the event of a message; empty for an {@linkplain #ignoring ignored} type. */
     public Optional<E> toEvent(String message) {
         return classes.toEvent(message, isIgnored, () -> "The message");

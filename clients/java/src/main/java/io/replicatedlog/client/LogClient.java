@@ -393,6 +393,11 @@ public class LogClient implements AutoCloseable {
         return consumers.failedEntries();
     }
 
+    /** Returns how many duplicates the inbox of each running consumer has dropped, if any, by the consumer's name. Sends no request. */
+    public Map<String, Long> droppedDuplicates() {
+        return consumers.duplicates();
+    }
+
     /** Returns the {@linkplain LogConsumer#failure failure} of each consumer that has one, also if it has ended the consumer. Sends no request. */
     public Map<String, String> consumerFailures() {
         return consumers.failures();

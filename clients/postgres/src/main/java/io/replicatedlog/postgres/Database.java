@@ -157,7 +157,7 @@ public final class Database implements AutoCloseable {
         }
     }
 
-    private static <T> List<T> all(ResultSet rows, RowReader<T> reader) throws SQLException {
+    public static <T> List<T> all(ResultSet rows, RowReader<T> reader) throws SQLException {
         List<T> all = new ArrayList<>();
         while (rows.next()) {
             all.add(reader.read(rows));
@@ -251,7 +251,8 @@ public final class Database implements AutoCloseable {
                         .replaceFirst("^(ERROR|FATAL): ", "")
                         .replaceFirst("\\. Check that the hostname .*", "")
                         .replaceAll("\\s+", " ")
-                + (failure.getCause() instanceof IOException io ? " (" + io + ")" : "");
+                + (failure.getCause() instanceof IOException io ? " (" + io + ")" : "")
+                + JdbcOutage.remedy(failure).map(remedy -> "; " + remedy).orElse("");
     }
 
     /** Gives the connection up. The next statement connects again. */

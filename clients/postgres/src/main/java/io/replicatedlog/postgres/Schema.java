@@ -59,12 +59,18 @@ public final class Schema {
     /** The statements that create everything. */
     public String script() {
         String script = resource(kind + ".sql");
-        return script.contains("${migration}") ? script.replace("${migration}", migration()) : script;
+        return script.contains("${functions}") ? script.replace("${functions}", functions("")) : script;
     }
 
     /** The statement that gives the tables of an earlier release what they lack. */
     public String migration() {
-        return resource(kind + "-migration.sql");
+        return "-- The additions of release 0.7.0. This is one statement. It may be repeated, and may run beside services and commands.\n"
+                + functions(resource(kind + "-migration.sql"));
+    }
+
+    /** @param columns statements that run first, in the same block */
+    private String functions(String columns) {
+        return resource(kind + "-functions.sql").replace("${columns}", columns);
     }
 
     /** The command that prints the {@link #migration}. */
@@ -120,13 +126,17 @@ public final class Schema {
         return database.update(sql("INSERT INTO ${table_state} DEFAULT VALUES ON CONFLICT DO NOTHING")) > 0;
     }
 
+    /** An expression for the database, the schema and the table. */
+    public String qualifiedName() {
+        return sql(
+                "current_database() || '.' || (SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = '${table}'::regclass)");
+    }
+
     /** An expression for the place of these tables: the server's id, the database and the table. A physical copy has the same one. */
     public String place(Database database) throws SQLException {
         boolean showsId = database.one(
                 "SELECT has_function_privilege('pg_control_system()', 'EXECUTE')", row -> row.getBoolean(1));
-        return sql(
-                        "current_database() || '.' || (SELECT relnamespace::regnamespace || '.' || relname FROM pg_class WHERE oid = '${table}'::regclass)")
-                + (showsId ? " || ' on server ' || (pg_control_system()).system_identifier" : "");
+        return qualifiedName() + (showsId ? " || ' on server ' || (pg_control_system()).system_identifier" : "");
     }
 
     /**
@@ -137,7 +147,7 @@ public final class Schema {
         if (!exists(database, "${table}")) {
             throw new OperatorNeededException(
                     "The database has no table " + table
-                            + ". If it is in another schema, name it as SCHEMA.TABLE. Otherwise add --create, or run the SQL of --print-schema in a migration");
+                            + ". If it is in another schema, name it as SCHEMA.TABLE (in a service, with the setting \"table\"). Otherwise add --create, or run the SQL of --print-schema in a migration");
         }
         try {
             database.query(sql(probe), row -> true);

@@ -20,7 +20,9 @@ CREATE TABLE ${table_state} (
     format      integer NOT NULL DEFAULT 1,
     streams     text NOT NULL DEFAULT '',
     log_id      text NOT NULL DEFAULT '',
-    next_offset bigint NOT NULL DEFAULT 0
+    next_offset bigint NOT NULL DEFAULT 0,
+    -- The last entry that the command has passed. A log whose disks were reverted lacks that entry.
+    last_entry  text NOT NULL DEFAULT ''
 );
 INSERT INTO ${table_state} DEFAULT VALUES;
 
@@ -42,4 +44,4 @@ EXCEPTION WHEN data_exception OR program_limit_exceeded THEN
     RETURN parsed;
 END $$;
 
-${migration}
+${functions}

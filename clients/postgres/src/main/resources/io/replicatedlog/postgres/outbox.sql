@@ -38,7 +38,11 @@ CREATE TABLE ${table_state} (
     log_id         text NOT NULL DEFAULT '',
     next_offset    bigint NOT NULL DEFAULT 0,
     -- The highest offset of a row that was deleted for its age.
-    deleted_offset bigint NOT NULL DEFAULT -1
+    deleted_offset bigint NOT NULL DEFAULT -1,
+    -- The last entry that the command has passed. A log whose disks were reverted lacks that entry.
+    last_entry     text NOT NULL DEFAULT '',
+    -- The only database that may send these rows; empty for any.
+    pinned_to      text NOT NULL DEFAULT ''
 );
 INSERT INTO ${table_state} DEFAULT VALUES;
 
@@ -54,7 +58,7 @@ CREATE TABLE ${table_lost} (
     PRIMARY KEY (id, tag)
 );
 
-${migration}
+${functions}
 REVOKE ALL ON FUNCTION ${table_number} FROM PUBLIC;
 CREATE CONSTRAINT TRIGGER number_at_commit AFTER INSERT ON ${table} DEFERRABLE INITIALLY DEFERRED
     FOR EACH ROW WHEN (NEW.written_in = pg_current_xact_id()) EXECUTE FUNCTION ${table_number}();

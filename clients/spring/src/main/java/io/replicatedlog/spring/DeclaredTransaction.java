@@ -62,6 +62,11 @@ record DeclaredTransaction(
                 : (Throwable) new SpringObjenesis().newInstance(thrown);
     }
 
+    boolean suspends() {
+        return attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                || attribute.getPropagationBehavior() == TransactionDefinition.PROPAGATION_NOT_SUPPORTED;
+    }
+
     void requireJoins(SpringTransactions inbox) {
         String remedy = ". Remove @Transactional, because the inbox begins the transaction";
         if (!JOINING.contains(attribute.getPropagationBehavior())) {

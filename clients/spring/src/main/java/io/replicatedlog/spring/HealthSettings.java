@@ -54,6 +54,10 @@ final class HealthSettings {
         return isEnabled ? lifecycle.problems() : Map.of();
     }
 
+    Map<String, String> counts(LogLifecycle lifecycle) {
+        return isEnabled ? lifecycle.counts() : Map.of();
+    }
+
     String status(Map<String, String> problems) {
         return failsOnProblem && !problems.isEmpty() ? "DOWN" : "UP";
     }

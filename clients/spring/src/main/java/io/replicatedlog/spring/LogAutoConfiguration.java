@@ -9,9 +9,12 @@ import io.replicatedlog.client.service.ClientSettings;
 import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.postgres.messaging.Tracing;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
@@ -25,6 +28,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
@@ -45,8 +49,18 @@ public class LogAutoConfiguration {
         return builder.mappers(events -> EventMapper.among(
                         type -> Optional.ofNullable(
                                 context.getBeanProvider(type).getIfAvailable()),
-                        events))
+                        events,
+                        feature -> isChosen(context.getEnvironment(), feature)))
                 .build();
+    }
+
+    /** Returns whether the application has set a feature of Jackson, under its name in Spring Boot 3 or 4. */
+    private static boolean isChosen(Environment environment, String feature) {
+        String name = feature.toLowerCase(Locale.ROOT).replace('_', '-');
+        return Stream.of("jackson.deserialization.", "jackson.datatype.datetime.", "jackson2.deserialization.")
+                .anyMatch(group -> Binder.get(environment)
+                        .bind("spring." + group + name, Boolean.class)
+                        .isBound());
     }
 
     @Bean
@@ -76,6 +90,20 @@ public class LogAutoConfiguration {
     @Lazy(false)
     MigratedDatabase replicatedLogMigratedDatabase() {
         return new MigratedDatabase();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(
+            name = {
+                "org.springframework.transaction.TransactionExecutionListener",
+                "org.springframework.jdbc.datasource.DataSourceUtils"
+            })
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static class TransactionEnds {
+        @Bean
+        static EndedTransactions replicatedLogEndedTransactions() {
+            return new EndedTransactions();
+        }
     }
 
     @Configuration(proxyBeanMethods = false)
@@ -111,6 +139,7 @@ public class LogAutoConfiguration {
                 Map<String, String> problems = health.details(lifecycle);
                 return org.springframework.boot.actuate.health.Health.status(health.status(problems))
                         .withDetails(problems)
+                        .withDetails(health.counts(lifecycle))
                         .build();
             };
         }
@@ -129,6 +158,7 @@ public class LogAutoConfiguration {
                 Map<String, String> problems = health.details(lifecycle);
                 return org.springframework.boot.health.contributor.Health.status(health.status(problems))
                         .withDetails(problems)
+                        .withDetails(health.counts(lifecycle))
                         .build();
             };
         }

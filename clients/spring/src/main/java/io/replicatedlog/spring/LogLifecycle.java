@@ -5,6 +5,7 @@ import io.replicatedlog.client.consumer.LogConsumer;
 import io.replicatedlog.client.service.ConsumerSettings;
 import io.replicatedlog.client.service.ServiceJobs;
 import io.replicatedlog.client.service.ServiceSettings;
+import io.replicatedlog.postgres.messaging.PausableConsumer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,6 +65,7 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         try {
             jobs.start(); // creates the tables that the listeners use
             listeners.forEach(listener -> listener.start(closeTimeout).ifPresent(consumers::add));
+            messaging.consumers().forEach(PausableConsumer::resume);
         } catch (RuntimeException e) {
             stop();
             throw e;
@@ -99,6 +101,7 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
         consumers.forEach(LogConsumer::stop);
         consumers.forEach(LogConsumer::close);
         consumers.clear();
+        messaging.consumers().forEach(PausableConsumer::pause);
         running.ifPresent(parts -> parts.jobs().stop());
         running = Optional.empty();
     }
@@ -122,5 +125,9 @@ final class LogLifecycle implements SmartLifecycle, ApplicationListener<Applicat
 
     Map<String, String> problems() {
         return running.map(parts -> parts.jobs().problemsWith(parts.log())).orElse(Map.of());
+    }
+
+    Map<String, String> counts() {
+        return running.map(parts -> ServiceJobs.countsOf(parts.log())).orElse(Map.of());
     }
 }

@@ -1,5 +1,6 @@
 package io.replicatedlog.spring;
 
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -14,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class LogMeters implements MeterBinder, ListenerObserver {
     private final List<MeterRegistry> registries = new CopyOnWriteArrayList<>();
     private final Gauge.Builder<?> problems;
-    private final Map<String, Gauge.Builder<?>> failed = new TreeMap<>();
+    private final Map<String, MeterBinder> listeners = new TreeMap<>();
 
     LogMeters(LogLifecycle lifecycle) {
         problems = Gauge.builder(
@@ -25,17 +26,26 @@ final class LogMeters implements MeterBinder, ListenerObserver {
     public synchronized void bindTo(MeterRegistry registry) {
         registries.add(registry);
         problems.register(registry);
-        failed.values().forEach(gauge -> gauge.register(registry));
+        listeners.values().forEach(meters -> meters.bindTo(registry));
     }
 
     @Override
     public synchronized void started(String listener, LogClient log) {
-        Gauge.Builder<?> gauge = Gauge.builder(
-                        "replicatedlog.listener.failed",
-                        () -> log.failedEntries().getOrDefault(listener, 0L))
-                .tag("name", listener);
-        if (failed.putIfAbsent(listener, gauge) == null) {
-            registries.forEach(gauge::register);
+        MeterBinder meters = registry -> {
+            Gauge.builder(
+                            "replicatedlog.listener.failed",
+                            () -> log.failedEntries().getOrDefault(listener, 0L))
+                    .tag("name", listener)
+                    .register(registry);
+            FunctionCounter.builder(
+                            "replicatedlog.listener.duplicates",
+                            log,
+                            client -> client.droppedDuplicates().getOrDefault(listener, 0L))
+                    .tag("name", listener)
+                    .register(registry);
+        };
+        if (listeners.putIfAbsent(listener, meters) == null) {
+            registries.forEach(meters::bindTo);
         }
     }
 

@@ -5,11 +5,14 @@ import io.replicatedlog.client.service.ServiceSettings;
 import io.replicatedlog.postgres.messaging.Inbox;
 import io.replicatedlog.postgres.messaging.MessagingSettings;
 import io.replicatedlog.postgres.messaging.Outbox;
+import io.replicatedlog.postgres.messaging.PausableConsumer;
 import io.replicatedlog.postgres.messaging.Tracing;
 import io.replicatedlog.postgres.messaging.Transactions;
 import java.lang.reflect.Method;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import javax.sql.DataSource;
@@ -22,6 +25,7 @@ final class Messaging {
     private final ServiceSettings settings;
     private final ConfigurableListableBeanFactory beans;
     private final Map<String, SpringTransactions> databases = new ConcurrentHashMap<>();
+    private final List<PausableConsumer> consumers = new CopyOnWriteArrayList<>();
     private volatile boolean isInboxInjected;
 
     Messaging(ServiceSettings settings, ConfigurableListableBeanFactory beans) {
@@ -31,7 +35,17 @@ final class Messaging {
 
     Inbox injectedInbox() {
         isInboxInjected = true;
-        return on(this::transactions).inbox();
+        return on(this::transactions).inbox((name, consumer) -> {
+            consumers.add(consumer);
+            consumer.ended().whenComplete((any, failure) -> consumers.remove(consumer));
+            beans.getBeanProvider(ListenerObserver.class)
+                    .forEach(observer -> observer.started(name, beans.getBean(LogClient.class)));
+        });
+    }
+
+    /** Returns the consumers that the application has started on an injected inbox, until they end. */
+    List<PausableConsumer> consumers() {
+        return List.copyOf(consumers);
     }
 
     boolean isInboxInjected() {

@@ -2,6 +2,7 @@ package io.replicatedlog.spring;
 
 import io.replicatedlog.postgres.messaging.Transactions;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Comparator;
@@ -20,10 +21,9 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Spring's transactions on one data source, with JDBC or JPA. Only this class needs spring-jdbc. Thread-safe. */
+/** Spring's transactions on one data source, with JDBC or JPA. Needs spring-jdbc. Thread-safe. */
 final class SpringTransactions implements Transactions {
     private static final TransactionDefinition NEW =
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
@@ -32,12 +32,15 @@ final class SpringTransactions implements Transactions {
 
     private final ConfigurableListableBeanFactory beans;
     private final DataSource pool;
+    private final Optional<EndedTransactions> ended;
 
     /** Found late, because JPA's manager may depend on a bean that injects an outbox. */
     private volatile List<PlatformTransactionManager> managers = List.of();
 
     SpringTransactions(ConfigurableListableBeanFactory beans, DataSource pool) {
         this.beans = beans;
+        this.ended = Optional.ofNullable(
+                beans.getBeanProvider(EndedTransactions.class).getIfAvailable());
         this.pool = pool instanceof TransactionAwareDataSourceProxy proxy ? proxy.getTargetDataSource() : pool;
     }
 
@@ -60,7 +63,7 @@ final class SpringTransactions implements Transactions {
                     BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, PlatformTransactionManager.class)
                             .values()
                             .stream()
-                            .filter(this::isOfPool)
+                            .filter(manager -> poolOf(manager).equals(Optional.of(pool)))
                             .sorted(Comparator.comparing((PlatformTransactionManager manager) -> manager != primary)
                                     .thenComparing(DataSourceTransactionManager.class::isInstance))
                             .toList();
@@ -74,9 +77,17 @@ final class SpringTransactions implements Transactions {
     }
 
     /** The managers of JDBC, JPA and Hibernate all have this getter, but no interface declares it. */
-    private boolean isOfPool(PlatformTransactionManager manager) {
-        Method getter = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
-        return getter != null && pool.equals(ReflectionUtils.invokeMethod(getter, manager));
+    static Optional<Object> poolOf(Object manager) {
+        return Optional.ofNullable(ReflectionUtils.findMethod(manager.getClass(), "getDataSource"))
+                .filter(getter -> Modifier.isPublic(getter.getModifiers()) && getter.trySetAccessible())
+                .map(getter -> ReflectionUtils.invokeMethod(getter, manager));
+    }
+
+    @Override
+    public boolean isLeftBy(Method method) {
+        return DeclaredTransaction.of(beans, method, method.getDeclaringClass())
+                .filter(DeclaredTransaction::suspends)
+                .isPresent();
     }
 
     @Override
@@ -104,7 +115,11 @@ final class SpringTransactions implements Transactions {
 
     @Override
     public <T> T join(Statements<T> statements) throws SQLException {
-        // An AFTER_COMMIT listener still sees the finished transaction, but no synchronization.
+        if (ended.filter(all -> all.hasEnded(pool)).isPresent()) {
+            throw new IllegalStateException(
+                    "This thread's transaction has already ended, so nothing would commit the event."
+                            + " Make the call in a BEFORE_COMMIT listener, or in a method with @Transactional(propagation = REQUIRES_NEW)");
+        }
         if (TransactionSynchronizationManager.isSynchronizationActive()
                 && TransactionSynchronizationManager.hasResource(pool)) {
             for (PlatformTransactionManager manager : managers()) {

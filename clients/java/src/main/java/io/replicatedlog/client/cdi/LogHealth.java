@@ -20,6 +20,7 @@ class LogHealth implements HealthCheck {
         var response = HealthCheckResponse.named("replicated-log-service")
                 .status(problems.isEmpty() || !lifecycle.decidesReadiness());
         problems.forEach(response::withData);
+        lifecycle.counts().forEach(response::withData);
         return response.build();
     }
 }

@@ -59,6 +59,10 @@ class LogLifecycle {
         return jobs == null ? Map.of() : usedClient().map(jobs::problemsWith).orElse(Map.of());
     }
 
+    Map<String, String> counts() {
+        return usedClient().map(ServiceJobs::countsOf).orElse(Map.of());
+    }
+
     /** An application's own client needs no setting, and its producer may not work before the first use. */
     private Optional<LogClient> usedClient() {
         return log.or(() -> new ApplicationBeans(container).existing(LogClient.class));

@@ -5,6 +5,7 @@ import io.replicatedlog.client.internal.streams.NameOrPrefix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * One delivery of an entry. The attempt's monitor guards the output until {@link #seal}. The {@link Backlog} owns the
@@ -33,6 +34,9 @@ final class Attempt implements Delivery {
 
     /** Set if the attempt began during an outage. */
     boolean isProbe;
+
+    /** Set before the handler receives an erasure. */
+    volatile Supplier<ErasedEntries> erased;
 
     enum State {
         OPEN,
@@ -70,6 +74,11 @@ final class Attempt implements Delivery {
         this.generation = generation;
         this.retry = retry;
         this.characters = entry.message().length();
+    }
+
+    @Override
+    public ErasedEntries erased() {
+        return erased == null ? Delivery.super.erased() : erased.get();
     }
 
     FeedEvent.Entry entry() {

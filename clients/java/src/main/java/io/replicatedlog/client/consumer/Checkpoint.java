@@ -3,6 +3,10 @@ package io.replicatedlog.client.consumer;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonObject;
+import jakarta.json.JsonObjectBuilder;
+import jakarta.json.JsonValue;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Certifies that a database contains the work of one position, and of all positions before it.
@@ -11,16 +15,22 @@ import jakarta.json.JsonObject;
  * @param from the offset from which the log may contain newer positions
  * @param anchor the newest position in the log at that time. A log that lacks it was restored or replaced
  * @param skipped the entries that a catch-up in the position's generation leaves out; never changed
+ * @param redone the entries that the latest catch-ups were to handle again, by the offset of each catch-up; never changed
  */
-record Checkpoint(String position, long from, EntryMark anchor, OffsetRanges skipped) {
+record Checkpoint(String position, long from, EntryMark anchor, OffsetRanges skipped, Map<Long, OffsetRanges> redone) {
 
     static Checkpoint parse(String text) {
         JsonObject json = ClientJson.object(text);
+        Map<Long, OffsetRanges> redone = new TreeMap<>();
+        json.getOrDefault("redone", JsonValue.EMPTY_JSON_OBJECT)
+                .asJsonObject()
+                .forEach((offset, entries) -> redone.put(Long.valueOf(offset), OffsetRanges.of(entries)));
         return new Checkpoint(
                 json.getJsonObject("position").toString(),
                 ClientJson.number(json, "from"),
                 new EntryMark(ClientJson.number(json, "anchorOffset"), ClientJson.number(json, "anchorTime")),
-                OffsetRanges.of(json.get("skipped")));
+                OffsetRanges.of(json.get("skipped")),
+                redone);
     }
 
     StoredPosition stored() {
@@ -28,12 +38,15 @@ record Checkpoint(String position, long from, EntryMark anchor, OffsetRanges ski
     }
 
     String toJson() {
+        JsonObjectBuilder catchUps = ClientJson.newObject();
+        redone.forEach((offset, entries) -> catchUps.add(offset.toString(), entries.toJson()));
         return ClientJson.newObject()
                 .add("position", ClientJson.object(position))
                 .add("from", from)
                 .add("anchorOffset", anchor.offset())
                 .add("anchorTime", anchor.timestamp())
                 .add("skipped", skipped.toJson())
+                .add("redone", catchUps)
                 .build()
                 .toString();
     }

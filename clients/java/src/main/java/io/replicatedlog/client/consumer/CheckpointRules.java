@@ -8,6 +8,7 @@ import io.replicatedlog.client.internal.json.ClientJson;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Keeps the database of a consumer in step with its position, through restores of either.
@@ -17,8 +18,8 @@ import java.util.function.Consumer;
  * behind. It stores each checkpoint before its position. If that fails, the position is appended anyway, because a late checkpoint
  * only causes a needless catch-up whose entries the inbox recognises.
  *
- * <p>One thread calls {@link #reconcile}, which blocks. {@link #offer} and {@link #forget} run under the consumer's lock, and any thread
- * may ask for the {@link #tenureOf tenure}.
+ * <p>One thread calls {@link #reconcile}, which blocks. {@link #beforeAppend} and {@link #forget} run under the consumer's lock, and any
+ * thread may call the other methods.
  */
 final class CheckpointRules {
 
@@ -29,41 +30,21 @@ final class CheckpointRules {
     private final CheckpointStore store;
     private final Consumer<String> warnings;
 
-    /** The last position that the instance has set out to append; {@code null} for none. */
-    private volatile Offer offer;
+    private final DatabaseConflict conflict;
 
-    /** {@code null} before the first claim. */
-    private volatile Tenure tenure;
+    /** {@code null} before the first takeover, and after the log was replaced. */
+    private volatile Term term;
 
-    /** The last offer that needs no further checkpoint. */
-    private Offer settled;
+    /** The last position that needs no further checkpoint. */
+    private Term.Position settled;
+
+    /** The generation of the last catch-up of this instance, until another database replies to it. */
+    private long askedGeneration = Long.MAX_VALUE;
 
     /** What a standby saw at its last check, and the last state that it has compared. */
     private List<?> seen = List.of();
 
     private List<?> compared = List.of();
-
-    /** An unbroken run of the owner. A takeover, a rewind and a replaced log each begin a new one. Compared by identity. */
-    private static final class Term {
-        final String logId;
-        final long generation;
-
-        Term(String logId, long generation) {
-            this.logId = logId;
-            this.generation = generation;
-        }
-    }
-
-    private record Offer(Term term, String position, long from) {}
-
-    /** The claim of one term, and the checkpoint with which it began. */
-    record Tenure(Term term, Claim claim, Checkpoint first) {
-
-        /** A retry has a negative generation, and always reaches the handler. */
-        boolean skips(Delivery entry) {
-            return entry.generation() >= 0 && first.skipped().contains(entry.offset());
-        }
-    }
 
     CheckpointRules(
             Assignment assignment,
@@ -71,7 +52,9 @@ final class CheckpointRules {
             String self,
             PositionLog log,
             CheckpointStore store,
+            LongSupplier clockMs,
             Consumer<String> warnings) {
+        this.conflict = new DatabaseConflict(clockMs);
         this.assignment = assignment;
         this.hasErasures = hasErasures;
         this.self = self;
@@ -86,69 +69,66 @@ final class CheckpointRules {
      * @param isOwner false for a takeover
      * @return the position to append
      */
-    String offer(String position, Bookmark expected, boolean isOwner) {
+    String beforeAppend(String position, Bookmark expected, boolean isOwner) {
         long generation = ClientJson.number(position, "generation");
-        boolean continues = isOwner && offer != null && offer.term().generation == generation;
-        String marked =
-                continues && tenureIn(offer).isPresent() ? PositionHistory.marked(position, expected) : position;
-        offer = new Offer(continues ? offer.term() : new Term(expected.logId(), generation), marked, expected.offset());
-        return marked;
+        if (isOwner && term != null && term.generation == generation) {
+            term.advance(position, expected);
+        } else {
+            term = new Term(generation, position, expected);
+        }
+        return term.position().json();
     }
 
     /** Notes that the log was restored or replaced. */
     void forget() {
-        offer = null;
+        term = null;
     }
 
-    private Optional<Tenure> tenureIn(Offer current) {
-        return Optional.ofNullable(tenure).filter(held -> current != null && held.term() == current.term());
+    /** Returns the term in which the handler may receive an entry; empty if it must wait for {@link #reconcile}. */
+    Optional<Term> termOf(Delivery entry) {
+        return Optional.ofNullable(term).filter(current -> current.admits(entry));
     }
 
-    /** Returns the tenure under which the handler may receive an entry; empty if it must wait for {@link #reconcile}. */
-    Optional<Tenure> tenureOf(Delivery entry) {
-        return tenureIn(offer)
-                .filter(held -> !held.claim().isLost() && held.term().logId.equals(entry.logId()))
-                .filter(held -> entry.generation() < 0 || entry.generation() == held.term().generation);
+    Optional<String> conflict() {
+        return conflict.report();
     }
 
     /** Stores the checkpoint that is due, or looks for a restore. Must also run while the consumer is idle, and on a standby. */
-    void reconcile() {
-        Offer current = offer;
-        Optional<Tenure> held = tenureIn(current);
-        held.filter(one -> !one.claim().isLost()).ifPresent(one -> maintain(one, current));
-        if (held.isEmpty() || held.get().claim().isLost()) {
-            compare(current, held.isPresent());
-        }
-    }
-
-    private void maintain(Tenure held, Offer current) {
-        if (current == settled || current.from() < held.first().from()) {
-            held.claim().verify();
+    void reconcile(boolean isOwner) {
+        Term current = term;
+        if (current != null && current.holdsClaim() && maintain(current, isOwner)) {
             return;
         }
-        for (FeedEvent.Entry anchor : log.last().entries()) {
-            if (anchor.logId().equals(current.term().logId)) {
-                held.claim()
-                        .store(new Checkpoint(
-                                        current.position(),
-                                        current.from(),
-                                        markOf(anchor),
-                                        held.first().skipped())
-                                .toJson());
-            }
-        }
-        settled = current;
+        compare(current);
     }
 
-    /** @param hasLostClaim true if entries that this term has acknowledged may be missing, even beyond the newest position */
-    private void compare(Offer current, boolean hasLostClaim) {
+    /** @return false if the claim is lost, or an instance on another database has taken over without revoking it */
+    private boolean maintain(Term current, boolean isOwner) {
+        Term.Position due = current.position();
+        if (due == settled || current.beganAfter(due)) {
+            current.claim().verify();
+            return current.holdsClaim() && isOwner;
+        }
+        for (FeedEvent.Entry anchor : log.last().entries()) {
+            if (anchor.logId().equals(current.logId)) {
+                current.claim()
+                        .store(current.checkpointOf(due, EntryMark.of(anchor)).toJson());
+            }
+        }
+        settled = due;
+        return current.holdsClaim();
+    }
+
+    private void compare(Term current) {
         List<FeedEvent.Entry> last = log.last().entries();
         Optional<String> stored = store.read();
         // An idle owner may be dead, so a standby compares too. It waits until the owner has had time for a late
         // checkpoint.
         List<?> before = seen;
         seen = List.of(last, stored);
-        if (last.isEmpty() || !isOwn(last.get(0), current) && (!seen.equals(before) || seen.equals(compared))) {
+        if (last.isEmpty()
+                || !isOwn(last.get(0), current)
+                        && (!seen.equals(before) || seen.equals(compared) || conflict.silencesStandby())) {
             return;
         }
         PositionHistory history = new PositionHistory(log, assignment, stored.map(Checkpoint::parse));
@@ -161,28 +141,68 @@ final class CheckpointRules {
         if (!isOwn && !last.contains(newest)) {
             return;
         }
-        if (history.isBehind(position.get()) || isOwn && hasLostClaim) {
-            if (log.append(
-                    history.catchUp(position.get(), hasErasures), new Bookmark(newest.logId(), newest.offset() + 1))) {
-                warnings.accept("goes back to offset " + history.catchUpStart(position.get())
-                        + ", because its database may lack handled entries, as after a restore");
-            }
-        } else if (isOwn) {
-            claim(current.term(), stored, history);
+        if (isOwn) {
+            decideAsOwner(current, stored, history, position.get());
+        } else if (history.isBehind(position.get())) {
+            askAsStandby(history, position.get());
         } else {
             compared = seen;
         }
     }
 
-    /** Fences the predecessor before it looks for lost entries. The old checkpoint stays until then, because it reveals a restored log. */
-    private void claim(Term term, Optional<String> stored, PositionHistory history) {
+    /** After a lost claim, entries that the term has acknowledged may be missing, even beyond the newest position. */
+    private void decideAsOwner(
+            Term current, Optional<String> stored, PositionHistory history, StoredPosition position) {
+        if (current.holdsClaim()) {
+            return;
+        }
+        boolean isReply = noteConflict(history.needlessCatchUp());
+        if (isReply || history.isBehind(position) || current.hasClaimed()) {
+            catchUp(history, position, isReply);
+        } else {
+            claim(current, stored, history);
+        }
+    }
+
+    private void askAsStandby(PositionHistory history, StoredPosition position) {
+        if (noteConflict(history.latestCatchUp().filter(one -> one.isReply() && one.generation() > askedGeneration))) {
+            askedGeneration = Long.MAX_VALUE;
+        } else {
+            askedGeneration = position.generation() + 1;
+            catchUp(history, position, false);
+        }
+    }
+
+    /** @return true if there is a catch-up, and another database has written it */
+    private boolean noteConflict(Optional<CatchUp> catchUp) {
+        if (catchUp.isEmpty()) {
+            return false;
+        }
+        String own = store.name();
+        boolean isForeign = !own.equals(catchUp.get().database());
+        if (isForeign) {
+            warnings.accept(conflict.note(own, catchUp.get().database()));
+        }
+        return isForeign;
+    }
+
+    private void catchUp(PositionHistory history, StoredPosition position, boolean isReply) {
         FeedEvent.Entry newest = history.newest().orElseThrow();
-        Checkpoint first = new Checkpoint(newest.message(), newest.offset() + 1, markOf(newest), history.skipped());
+        String back = history.catchUp(position, hasErasures, store.name(), isReply);
+        if (log.append(back, new Bookmark(newest.logId(), newest.offset() + 1)) && !isReply) {
+            warnings.accept("goes back to offset " + history.catchUpStart(position, false)
+                    + ", because its database may lack handled entries, as after a restore");
+        }
+    }
+
+    /** Fences the predecessor before it looks for lost entries. The old checkpoint stays until then, because it reveals a restored log. */
+    private void claim(Term current, Optional<String> stored, PositionHistory history) {
+        Checkpoint first = history.newCheckpoint();
         store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> {
             requireKnownEntries(history, claim);
             claim.store(first.toJson());
             if (!claim.isLost()) {
-                tenure = new Tenure(term, claim, first);
+                current.hold(claim, first);
             }
         });
     }
@@ -192,15 +212,13 @@ final class CheckpointRules {
                 .filter(position -> position.streams().equals(assignment.streams()));
     }
 
-    private boolean isOwn(FeedEvent.Entry entry, Offer current) {
-        Offer latest = offer;
+    private boolean isOwn(FeedEvent.Entry entry, Term current) {
         return current != null
-                && latest != null
-                && latest.term() == current.term()
-                && entry.logId().equals(current.term().logId)
+                && term == current
+                && entry.logId().equals(current.logId)
                 && usable(entry)
                         .filter(position ->
-                                position.owner().equals(self) && position.generation() == current.term().generation)
+                                position.owner().equals(self) && position.generation() == current.generation)
                         .isPresent();
     }
 
@@ -226,9 +244,5 @@ final class CheckpointRules {
                     "the restored log lacks handled events without an id, so resent ones would be handled twice."
                             + " Rewind past any resent ones, then run: " + store.statementToForget(firstLost));
         }
-    }
-
-    private static EntryMark markOf(FeedEvent.Entry entry) {
-        return new EntryMark(entry.offset(), entry.timestamp());
     }
 }

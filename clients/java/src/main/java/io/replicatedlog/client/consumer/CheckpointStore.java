@@ -1,5 +1,7 @@
 package io.replicatedlog.client.consumer;
 
+import io.replicatedlog.client.FeedEvent;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -28,8 +30,27 @@ public interface CheckpointStore {
     /** Returns the statement with which an operator forgets the entries without an event id from an offset on. */
     String statementToForget(long from);
 
+    /** Returns a name that tells this database from any other, also from a copy. It may change when the server restarts. */
+    default String name() {
+        return "";
+    }
+
+    /** Returns how many duplicates this instance has dropped. Does not block. Any thread may call this method. */
+    default long duplicates() {
+        return 0;
+    }
+
+    /** Returns, for each of these entries, the one with which its event first reached the handler. The handler's thread calls this method. */
+    default List<EntryMark> firstDeliveries(List<FeedEvent.Entry> entries) {
+        return entries.stream().map(EntryMark::of).toList();
+    }
+
     /** Identifies an entry. A restore keeps both values, and a new entry at the same offset has another timestamp. */
-    record EntryMark(long offset, long timestamp) {}
+    record EntryMark(long offset, long timestamp) {
+        public static EntryMark of(FeedEvent.Entry entry) {
+            return new EntryMark(entry.offset(), entry.timestamp());
+        }
+    }
 
     /** The exclusive right to record entries. It is lost for good once it is revoked, or the database lacks any of its work. */
     interface Claim {

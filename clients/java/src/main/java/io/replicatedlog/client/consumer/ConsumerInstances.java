@@ -84,6 +84,13 @@ public final class ConsumerInstances {
                 .collect(toMap(RunningConsumer::name, RunningConsumer::failedEntries, Math::max, TreeMap::new));
     }
 
+    /** @see LogClient#droppedDuplicates */
+    public Map<String, Long> duplicates() {
+        return running().stream()
+                .filter(consumer -> consumer.duplicates() > 0)
+                .collect(toMap(RunningConsumer::name, RunningConsumer::duplicates, Long::sum, TreeMap::new));
+    }
+
     /** @see LogClient#consumerFailures */
     public Map<String, String> failures() {
         Map<String, String> failures = new TreeMap<>(fatal);

@@ -216,7 +216,8 @@ public final class ConsumerOptions {
                 .or(() -> values.hasJdbcOutages ? JdbcOutage.reasonIn(failure) : Optional.empty());
     }
 
-    boolean hasErasures() {
+    /** Returns whether the handler receives erasures. */
+    public boolean hasErasures() {
         return values.hasErasures;
     }
 

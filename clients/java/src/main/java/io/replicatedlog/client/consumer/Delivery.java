@@ -22,6 +22,16 @@ public interface Delivery {
         return false;
     }
 
+    /**
+     * Returns which of your copies this erasure selects. Unlike the message, the result also holds for copies from before a restore of the
+     * log. It reads the log, so call it once, on the handler's thread.
+     *
+     * @throws IllegalStateException if this entry is not an {@linkplain #erasure erasure}
+     */
+    default ErasedEntries erased() {
+        throw new IllegalStateException("Entry " + offset() + " is not an erasure; check erasure() first");
+    }
+
     /** Returns the offset of the entry in the log. */
     long offset();
 

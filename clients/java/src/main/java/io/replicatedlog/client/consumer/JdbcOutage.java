@@ -15,7 +15,7 @@ public final class JdbcOutage {
      * Connection; resources, but not a limit that one statement exceeds; shutdown; system; a rollback for a rival, but not for a
      * constraint; a standby; an ended session.
      */
-    private static final Pattern PASSING = Pattern.compile("(08|53(?!400)|57P|58|40(?!002)).*|25006|25P03");
+    private static final Pattern PASSING = Pattern.compile("(08|53(?!400)|57P|58|40(?!002)).*|25006|25P0[34]");
 
     /**
      * Another session holds a lock or uses the object. This is no part of {@link #mayPass}, because the connection is healthy: the
@@ -50,11 +50,28 @@ public final class JdbcOutage {
                 .toList();
         boolean isOfPool = all.stream().allMatch(JdbcOutage::isOfPool);
         return all.stream()
-                .filter(one -> isOfPool || mayPass(one) || has(one, OF_LOCK) || has(one, OF_POOLER) || isOfLogin(one))
+                .filter(one -> isOfPool
+                        || mayPass(one)
+                        || has(one, OF_LOCK)
+                        || remedy(one).isPresent()
+                        || isOfLogin(one))
                 .findFirst()
                 .map(one -> "the database is unavailable ("
                         + (one.getSQLState() == null ? "no connection" : "SQL state " + one.getSQLState()) + ")"
-                        + (has(one, OF_POOLER) ? "; behind a pooler, set prepareThreshold=0" : ""));
+                        + remedy(one).map(text -> "; " + text).orElse(""));
+    }
+
+    /** Returns what to change if the setup of a pool or a pooler has caused the failure, so that waiting does not help. */
+    public static Optional<String> remedy(SQLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        if (has(failure, OF_POOLER) || "08P01".equals(failure.getSQLState()) && message.contains("bind message")) {
+            return Optional.of(
+                    "behind a pooler, set prepareThreshold=0 in the JDBC URL, or PgBouncer's max_prepared_statements above 0");
+        }
+        return message.contains("Connection acquired without transaction")
+                ? Optional.of(
+                        "the library also needs connections outside of transactions, so set the pool's transaction-requirement to off or warn")
+                : Optional.empty();
     }
 
     /** PostgreSQL has no state of its own for a database that is closed for maintenance. */

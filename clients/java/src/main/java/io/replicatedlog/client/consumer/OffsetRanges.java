@@ -77,6 +77,18 @@ final class OffsetRanges {
         return ranges.isEmpty() ? Long.MAX_VALUE : ranges.firstKey();
     }
 
+    /** Returns the lowest offset from this one on that the set lacks. */
+    long firstOutside(long offset) {
+        return contains(offset) ? ranges.floorEntry(offset).getValue() : offset;
+    }
+
+    OffsetRanges below(long end) {
+        OffsetRanges part = new OffsetRanges();
+        part.addAll(this);
+        part.remove(end, Long.MAX_VALUE);
+        return part;
+    }
+
     OffsetRanges longest(int count) {
         OffsetRanges kept = new OffsetRanges();
         ranges.entrySet().stream()

@@ -8,8 +8,10 @@ import io.replicatedlog.client.consumer.StoredPosition.Setbacks;
 import io.replicatedlog.client.internal.json.ClientJson;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -19,15 +21,20 @@ import java.util.stream.LongStream;
  *
  * <p>Suppose the checkpoint is at offset 100. The consumer then reached 200, an operator moved it to 300, and it reached 400. The
  * database lacks 100 to 200 and 300 to 400, so the catch-up starts at 100 and skips 200 to 300. It also skips dead letters, unless a
- * retry has handled them. Serves one comparison; not thread-safe.
+ * retry has handled them.
+ *
+ * <p>A catch-up in the log may have been written for another database, so each database works out for itself what to skip.
+ * Serves one comparison; not thread-safe.
  */
 final class PositionHistory {
 
     /** Keeps a position far below the server's size limit. The shortest ranges beyond it are delivered again. */
     private static final int MAX_SKIPPED_RANGES = 500;
 
+    /** The catch-ups that a checkpoint remembers, in case a restore of the log loses them. */
+    private static final int MAX_REDONE = 20;
+
     private static final String MARK = "inbox";
-    private static final String CATCH_UP = "catchUp";
 
     private final PositionLog log;
     private final Assignment assignment;
@@ -38,6 +45,13 @@ final class PositionHistory {
 
     private OffsetRanges missing = new OffsetRanges();
     private OffsetRanges skipped = new OffsetRanges();
+    private final NavigableMap<Long, OffsetRanges> redone = new TreeMap<>();
+
+    /** The catch-up with which the newest generation began, if that was after the checkpoint. */
+    private Optional<CatchUp> latest = Optional.empty();
+
+    /** Set if that catch-up asks for entries that this database has. */
+    private boolean isNeedless;
 
     /** The newest position, with the start and the end of the log. */
     private FeedPage last;
@@ -49,6 +63,9 @@ final class PositionHistory {
 
     /** Positions from {@link #cursor} to this offset may have been trimmed or erased. */
     private long gapEnd;
+
+    /** The end of the positions that a restored log shares with the checkpoint's history. */
+    private long sharedEnd;
 
     /** Reads the positions up to the newest one. */
     PositionHistory(PositionLog log, Assignment assignment, Optional<Checkpoint> checkpoint) {
@@ -63,6 +80,7 @@ final class PositionHistory {
             skipped = checkpoint.get().skipped();
             cursor = checkpoint.get().from();
         }
+        checkpoint.ifPresent(own -> redone.putAll(own.redone()));
         String logId = last.next().logId();
         for (long from = cursor; from < end(); ) {
             gapEnd = from < last.start() ? last.start() : gapEnd;
@@ -73,6 +91,12 @@ final class PositionHistory {
         }
         if (!logId.equals(last.next().logId())) {
             throw new HandlerUnavailableException("the log was replaced while the inbox read its positions");
+        }
+        if (isReplaced) {
+            // A catch-up that the log has lost is replaced by the one that follows from this comparison.
+            redone.entrySet()
+                    .removeIf(one -> one.getKey() >= sharedEnd
+                            && checkpoint.get().redone().get(one.getKey()) == one.getValue());
         }
     }
 
@@ -129,14 +153,13 @@ final class PositionHistory {
             if (position.isDeleted()) {
                 missing = new OffsetRanges();
             } else if (isBeforeRestore(entry)) {
-                // The database is the newer one, but it may have been catching up.
-                missing = OffsetRanges.between(checkpoint.orElseThrow().stored().next(), position.next());
-                missing.removeAll(checkpoint.orElseThrow().skipped());
+                missing = missingInOlderLog(position, entry.offset());
+                sharedEnd = entry.offset() + 1;
             } else {
                 addStep(position, entry.offset(), markIn(json));
             }
             if (!continues(position)) {
-                skipped = skippedIn(json, position.generation());
+                beginGeneration(position, entry, CatchUp.in(json, position.generation()));
             }
             previous = position.isDeleted() ? null : position;
             cursor = entry.offset() + 1;
@@ -153,13 +176,48 @@ final class PositionHistory {
         return previous != null && previous.generation() == position.generation();
     }
 
-    /** An operator's rewind copies the field too, but has another generation. */
-    private static OffsetRanges skippedIn(JsonObject position, long generation) {
-        return position.get(CATCH_UP) instanceof JsonObject catchUp
-                        && catchUp.get("generation") instanceof JsonNumber own
-                        && own.longValue() == generation
-                ? OffsetRanges.of(catchUp.get("skipped"))
-                : new OffsetRanges();
+    /** The database is newer than this position. But it may be catching up, or have dead-lettered entries in a catch-up that is lost. */
+    private OffsetRanges missingInOlderLog(StoredPosition position, long offset) {
+        OffsetRanges lacking =
+                OffsetRanges.between(checkpoint.orElseThrow().stored().next(), position.next());
+        lacking.removeAll(checkpoint.orElseThrow().skipped());
+        redone.tailMap(offset, false).values().forEach(entries -> lacking.addAll(entries.below(position.next())));
+        return lacking;
+    }
+
+    private void beginGeneration(StoredPosition position, FeedEvent.Entry entry, Optional<CatchUp> catchUp) {
+        latest = catchUp;
+        isNeedless = false;
+        OffsetRanges published = catchUp.map(CatchUp::skipped).orElseGet(OffsetRanges::new);
+        long until = catchUp.map(CatchUp::until).orElse(-1L);
+        if (until < 0 || isBeforeRestore(entry)) {
+            skipped = published;
+            return;
+        }
+        // A reply can move forward, past entries that only its own database has.
+        OffsetRanges passed = OffsetRanges.between(until, position.next());
+        passed.removeAll(skipped);
+        missing.addAll(passed);
+        skipped = previous == null || cursor < gapEnd ? published : skippedFrom(position.next(), until);
+
+        OffsetRanges asked = OffsetRanges.between(position.next(), until);
+        asked.removeAll(published);
+        isNeedless = asked.intersects(skipped);
+        OffsetRanges due = OffsetRanges.between(position.next(), until);
+        due.removeAll(skipped);
+        due.addAll(missing);
+        if (due.first() < Long.MAX_VALUE) {
+            redone.put(entry.offset(), due.longest(MAX_SKIPPED_RANGES));
+        }
+    }
+
+    /** Returns what this database leaves out if the consumer goes back from one offset to another. */
+    private OffsetRanges skippedFrom(long start, long until) {
+        OffsetRanges left = OffsetRanges.between(start, until);
+        left.addAll(skipped);
+        left.removeAll(missing);
+        left.remove(0, start);
+        return left.longest(MAX_SKIPPED_RANGES);
     }
 
     private void addStep(StoredPosition position, long offset, long mark) {
@@ -239,9 +297,22 @@ final class PositionHistory {
                 .mapToLong(FailedRecord::offset);
     }
 
-    /** Returns the entries that the newest position's generation leaves out. */
-    OffsetRanges skipped() {
-        return skipped;
+    /** Returns the checkpoint of the newest position, for a database that is not behind it. */
+    Checkpoint newCheckpoint() {
+        FeedEvent.Entry newest = newest().orElseThrow();
+        while (redone.size() > MAX_REDONE) {
+            redone.pollFirstEntry();
+        }
+        return new Checkpoint(newest.message(), newest.offset() + 1, EntryMark.of(newest), skipped, redone);
+    }
+
+    Optional<CatchUp> latestCatchUp() {
+        return latest;
+    }
+
+    /** Returns the latest catch-up if it asks for entries that this database has. */
+    Optional<CatchUp> needlessCatchUp() {
+        return latest.filter(any -> isNeedless);
     }
 
     /** Returns whether the database lacks entries that a consumer would not receive from this position on. */
@@ -249,23 +320,20 @@ final class PositionHistory {
         return missing.first() < position.next() || missing.intersects(leftOutAfter(position));
     }
 
-    long catchUpStart(StoredPosition position) {
-        return Math.min(missing.first(), position.next());
+    long catchUpStart(StoredPosition position, boolean isReply) {
+        return Math.min(missing.first(), isReply ? skipped.firstOutside(position.next()) : position.next());
     }
 
     /** Returns the successor of a position that delivers the missing entries again. Instances treat it like a rewind. */
-    String catchUp(StoredPosition position, boolean hasErasures) {
+    String catchUp(StoredPosition position, boolean hasErasures, String database, boolean isReply) {
         long generation = position.generation() + 1;
-        OffsetRanges left = OffsetRanges.between(catchUpStart(position), position.next());
-        left.addAll(skipped);
-        left.removeAll(missing);
-        left.remove(0, catchUpStart(position));
+        long start = catchUpStart(position, isReply);
         Setbacks old = position.setbacks();
         NavigableSet<Long> aside = new TreeSet<>(old.aside());
         aside.removeIf(missing::contains); // a retry has handled them
         StoredPosition back = new StoredPosition(
                 position.streams(),
-                catchUpStart(position),
+                start,
                 generation,
                 position.owner(),
                 position.leaseMs(),
@@ -273,10 +341,7 @@ final class PositionHistory {
                 0,
                 new Setbacks(old.failed(), old.plan(), old.lostBelow(), aside),
                 StoredPosition.Remarks.NONE);
-        JsonObject plan = ClientJson.newObject()
-                .add("generation", generation)
-                .add("skipped", left.longest(MAX_SKIPPED_RANGES).toJson())
-                .build();
-        return withField(back.toJson(hasErasures), CATCH_UP, plan.toString());
+        CatchUp plan = new CatchUp(generation, skippedFrom(start, position.next()), position.next(), database, isReply);
+        return withField(back.toJson(hasErasures), CatchUp.FIELD, plan.toJson());
     }
 }

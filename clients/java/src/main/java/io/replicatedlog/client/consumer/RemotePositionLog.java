@@ -9,6 +9,7 @@ import io.replicatedlog.client.Level;
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.RefusedException;
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +34,14 @@ record RemotePositionLog(Supplier<LogClient> client, Assignment assignment) impl
     public boolean contains(String streams, EntryMark entry) {
         return read(client.get().feed(streams), entry.offset(), entry.offset() + 1)
                 .anyMatch(found -> found.timestamp() == entry.timestamp());
+    }
+
+    @Override
+    public long offsetAt(long timeMs) {
+        return Consumers.await(client.get()
+                        .feed(assignment.positionStream())
+                        .find(Instant.ofEpochMilli(timeMs), Level.LINEARIZABLE))
+                .offset();
     }
 
     private static Stream<FeedEvent.Entry> read(Feed feed, long from, long end) {

@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 
@@ -24,6 +25,7 @@ final class RunningCheckpoints {
     private final String name;
     private final long maxDelayMs;
     private final CheckpointRules rules;
+    private final BooleanSupplier isActive;
     private final ScheduledExecutorService thread;
 
     /** The run that is queued but has not begun, which all callers share; {@code null} for none. */
@@ -36,11 +38,19 @@ final class RunningCheckpoints {
             ConsumerOptions options,
             String self,
             Supplier<LogClient> client,
+            BooleanSupplier isActive,
             CheckpointStore store) {
+        this.isActive = isActive;
         this.name = assignment.name();
         this.maxDelayMs = Math.min(1_000, options.leaseMs() / 6);
         this.rules = new CheckpointRules(
-                assignment, options.hasErasures(), self, new RemotePositionLog(client, assignment), store, this::warn);
+                assignment,
+                options.hasErasures(),
+                self,
+                new RemotePositionLog(client, assignment),
+                store,
+                () -> System.nanoTime() / 1_000_000,
+                this::warn);
         this.thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread created = new Thread(null, task, "replicated-log-checkpoints-" + name, 0, false);
             created.setDaemon(true);
@@ -55,25 +65,25 @@ final class RunningCheckpoints {
     /** Returns a handler that passes an entry on only while this instance holds the database. */
     AsyncEntryHandler guarding(AsyncEntryHandler handler) {
         return entry -> {
-            CheckpointRules.Tenure tenure = rules.tenureOf(entry).orElseGet(() -> awaitTenure(entry));
-            return tenure.skips(entry)
+            Term term = rules.termOf(entry).orElseGet(() -> awaitTerm(entry));
+            return term.skips(entry)
                     ? RunningConsumer.ACKNOWLEDGED
-                    : handler.handle(tenure.claim().admit(entry));
+                    : handler.handle(term.claim().admit(entry));
         };
     }
 
-    private CheckpointRules.Tenure awaitTenure(Delivery entry) {
+    private Term awaitTerm(Delivery entry) {
         nextRun()
                 .completeOnTimeout(null, CHECK_PERIOD_MS, TimeUnit.MILLISECONDS)
                 .join();
-        return rules.tenureOf(entry)
+        return rules.termOf(entry)
                 .orElseThrow(() -> new HandlerUnavailableException(
                         problem.orElse("the inbox is comparing its database with the log")));
     }
 
     /** Completes with the position to append, once its checkpoint is stored, has failed or is late. */
     CompletionStage<String> before(String position, Bookmark expected, boolean isOwner) {
-        String marked = rules.offer(position, expected, isOwner);
+        String marked = rules.beforeAppend(position, expected, isOwner);
         return isOwner
                 ? nextRun()
                         .completeOnTimeout(null, maxDelayMs, TimeUnit.MILLISECONDS)
@@ -105,7 +115,7 @@ final class RunningCheckpoints {
 
     private void reconcile() {
         try {
-            rules.reconcile();
+            rules.reconcile(isActive.getAsBoolean());
             problem = Optional.empty();
         } catch (RuntimeException | Error e) { // the executor would silently cancel the periodic check
             String why = HandlerUnavailableException.reasonIn(e)
@@ -122,7 +132,8 @@ final class RunningCheckpoints {
     }
 
     Optional<String> failure() {
-        return problem.map(why -> "Consumer " + name + " waits: " + why);
+        return problem.map(why -> "Consumer " + name + " waits: " + why)
+                .or(() -> rules.conflict().map(text -> "Consumer " + name + " " + text));
     }
 
     void stop() {

@@ -134,8 +134,8 @@ final class RunningConsumer implements LogConsumer {
         this.isParallel = options.isParallel();
         this.hasErasures = options.hasErasures();
         this.isAnyThreadAllowed = isAnyThreadAllowed && !isParallel;
-        this.checkpoints =
-                options.checkpoints().map(store -> new RunningCheckpoints(assignment, options, self, () -> log, store));
+        this.checkpoints = options.checkpoints()
+                .map(store -> new RunningCheckpoints(assignment, options, self, () -> log, this::isActive, store));
         this.handler = checkpoints.map(running -> running.guarding(handler)).orElse(handler);
         this.rules = new ConsumerRules(assignment, options, self, new RealSurroundings());
     }
@@ -326,6 +326,11 @@ final class RunningConsumer implements LogConsumer {
     /** @return true if the handler has acknowledged the entry by returning */
     private boolean call(Attempt attempt) {
         try {
+            if (attempt.erasure()) {
+                attempt.erased = () -> new ErasureSearch(
+                                new RemotePositionLog(() -> log, assignment), assignment, options.checkpoints())
+                        .find(attempt.entry());
+            }
             CompletionStage<?> result = Objects.requireNonNull(handler.handle(attempt), "The handler returned null");
             if (result == ACKNOWLEDGED) {
                 return true;
@@ -390,6 +395,10 @@ final class RunningConsumer implements LogConsumer {
 
     String name() {
         return assignment.name();
+    }
+
+    long duplicates() {
+        return options.checkpoints().map(CheckpointStore::duplicates).orElse(0L);
     }
 
     long failedEntries() {

@@ -30,7 +30,12 @@ public final class ConsumerSettings {
 
     /** The options always have the outages of JDBC and of the log. */
     public static ConsumerOptions options(ServiceSettings settings) {
-        ConsumerOptions options = new ConsumerOptions().outageOnJdbc().outageOnLog();
+        return options(settings, new ConsumerOptions());
+    }
+
+    /** Applies the settings to the options from an application's code. A setting wins. */
+    public static ConsumerOptions options(ServiceSettings settings, ConsumerOptions given) {
+        ConsumerOptions options = given.outageOnJdbc().outageOnLog();
         for (var option : OPTIONS.entrySet()) {
             ConsumerOptions before = options;
             options = settings.optional(

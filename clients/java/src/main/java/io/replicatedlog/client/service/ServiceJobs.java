@@ -82,4 +82,11 @@ public final class ServiceJobs {
         jobs.forEach(job -> job.problem().ifPresent(why -> problems.put(job.name(), why)));
         return problems;
     }
+
+    /** Returns the health data that is not a problem. Sends no request. */
+    public static Map<String, String> countsOf(LogClient log) {
+        Map<String, String> counts = new TreeMap<>();
+        log.droppedDuplicates().forEach((name, count) -> counts.put("duplicates:" + name, count.toString()));
+        return counts;
+    }
 }

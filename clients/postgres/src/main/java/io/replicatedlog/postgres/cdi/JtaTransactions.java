@@ -5,11 +5,15 @@ import io.replicatedlog.postgres.messaging.Transactions;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionSynchronizationRegistry;
+import jakarta.transaction.Transactional;
+import jakarta.transaction.Transactional.TxType;
 import jakarta.transaction.UserTransaction;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import javax.naming.InitialContext;
 import javax.naming.NamingException;
 import javax.sql.DataSource;
@@ -19,6 +23,9 @@ final class JtaTransactions implements Transactions {
     static final String MISSING =
             "The inbox and the outbox need Jakarta Transactions. On Liberty, add the feature persistence,"
                     + " or jdbc and jndi. On Quarkus, add quarkus-jdbc-postgresql";
+
+    private static final String AFTER_COMMIT =
+            " If this code runs after a commit, move it to BEFORE_COMPLETION, or use REQUIRES_NEW";
 
     private final DataSource pool;
     private final TransactionSynchronizationRegistry registry;
@@ -78,6 +85,14 @@ final class JtaTransactions implements Transactions {
         });
     }
 
+    @Override
+    public boolean isLeftBy(Method method) {
+        return Optional.ofNullable(method.getAnnotation(Transactional.class))
+                .or(() -> Optional.ofNullable(method.getDeclaringClass().getAnnotation(Transactional.class)))
+                .filter(declared -> declared.value() == TxType.REQUIRES_NEW || declared.value() == TxType.NOT_SUPPORTED)
+                .isPresent();
+    }
+
     private static void rollBack(UserTransaction transaction, Throwable failure) {
         try {
             if (transaction.getStatus() != Status.STATUS_NO_TRANSACTION) {
@@ -94,8 +109,10 @@ final class JtaTransactions implements Transactions {
         if (status != Status.STATUS_ACTIVE) {
             throw new IllegalStateException(
                     status == Status.STATUS_NO_TRANSACTION
-                            ? "This thread is in no transaction. Make the call inside a @Transactional method or an inbox handler"
-                            : "This thread's transaction has ended, has timed out, or is marked for rollback");
+                            ? "This thread is in no transaction. Make the call inside a @Transactional method or an inbox handler."
+                                    + AFTER_COMMIT
+                            : "This thread's transaction has ended, has timed out, or is marked for rollback."
+                                    + AFTER_COMMIT);
         }
         try {
             requireEnlistment();

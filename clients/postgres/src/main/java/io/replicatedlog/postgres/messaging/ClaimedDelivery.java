@@ -1,6 +1,7 @@
 package io.replicatedlog.postgres.messaging;
 
 import io.replicatedlog.client.consumer.Delivery;
+import io.replicatedlog.client.consumer.ErasedEntries;
 
 /** An entry, with the claim under which the inbox records it. */
 record ClaimedDelivery(Delivery entry, InboxClaim claim) implements Delivery {
@@ -23,6 +24,11 @@ record ClaimedDelivery(Delivery entry, InboxClaim claim) implements Delivery {
     @Override
     public boolean erasure() {
         return entry.erasure();
+    }
+
+    @Override
+    public ErasedEntries erased() {
+        return entry.erased();
     }
 
     @Override

@@ -1,32 +1,24 @@
 package io.replicatedlog.postgres.messaging;
 
 import io.replicatedlog.client.FeedEvent;
-import jakarta.json.Json;
-import jakarta.json.JsonBuilderFactory;
+import jakarta.json.JsonArray;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
-import jakarta.json.JsonValue;
-import java.util.Map;
-import java.util.Objects;
+import jakarta.json.JsonString;
+import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
-/** Reads and adds the top-level fields of a JSON event that the inbox and the outbox use. */
+/** Reads the top-level fields of a JSON event that the inbox and the outbox use. */
 final class EventFields {
 
     static final String ID = "eventId";
+    static final String FORMER_IDS = "formerEventIds";
     static final String TIME = "eventTime";
     static final String TRACE = "traceparent";
 
     private static final Pattern TRACEPARENT =
             Pattern.compile("00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
-
-    /** Looks for a JSON provider once, and only if needed. */
-    private static final class Builders {
-        static final JsonBuilderFactory FACTORY = Json.createBuilderFactory(Map.of());
-    }
 
     private EventFields() {}
 
@@ -54,39 +46,13 @@ final class EventFields {
         return TRACEPARENT.matcher(text).matches();
     }
 
-    /**
-     * Adds the fields that an event does not have itself, and keeps the rest of its text. An id that is {@code null} counts as none.
-     *
-     * @param fields whose names and values need no escapes
-     */
-    static String adding(String message, JsonObject own, Class<?> type, Map<String, String> fields) {
-        if (JsonValue.NULL.equals(own.get(ID)) && !declares(type, ID)) {
-            JsonObject rest =
-                    Builders.FACTORY.createObjectBuilder(own).remove(ID).build();
-            return adding(rest.toString(), rest, type, fields);
-        }
-        StringBuilder text = new StringBuilder(message.substring(0, message.lastIndexOf('}')));
-        String separator = own.isEmpty() ? "" : ",";
-        for (Map.Entry<String, String> field : fields.entrySet()) {
-            if (!own.containsKey(field.getKey()) && !declares(type, field.getKey())) {
-                text.append(separator)
-                        .append('"')
-                        .append(field.getKey())
-                        .append("\":\"")
-                        .append(field.getValue())
-                        .append('"');
-                separator = ",";
-            }
-        }
-        return text.append('}').toString();
-    }
-
-    /** A mapper may leave out a field that is {@code null}, and would then read our value into it. For an id that fits, that is wanted. */
-    private static boolean declares(Class<?> type, String name) {
-        return Stream.<Class<?>>iterate(type, Objects::nonNull, Class::getSuperclass)
-                .flatMap(level -> Stream.of(level.getDeclaredFields()))
-                .filter(field -> field.getName().equals(name))
-                .anyMatch(
-                        field -> !ID.equals(name) || field.getType() != String.class && field.getType() != UUID.class);
+    static List<String> formerIdsIn(String message) {
+        return message.contains(FORMER_IDS)
+                        && parse(message).map(json -> json.get(FORMER_IDS)).orElse(null) instanceof JsonArray ids
+                ? ids.stream()
+                        .filter(JsonString.class::isInstance)
+                        .map(id -> ((JsonString) id).getString())
+                        .toList()
+                : List.of();
     }
 }

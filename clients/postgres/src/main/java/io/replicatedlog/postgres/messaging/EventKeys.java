@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres.messaging;
 
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -31,6 +32,11 @@ final class EventKeys {
 
     static UUID ofEntry(long offset, long timestamp) {
         return withPrefix(timestamp, hash("entry " + offset));
+    }
+
+    /** The key of a row that leads from a dropped duplicate to the entry that was handled instead. */
+    static UUID ofDuplicate(EntryMark entry) {
+        return withPrefix(entry.timestamp(), hash("duplicate " + entry.offset()));
     }
 
     /** @param ordinal counts the events of this type that one call of the handler writes to this stream */

@@ -13,7 +13,8 @@ import io.replicatedlog.postgres.Schema;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 
 /**
  * Starts consumers whose handlers change a PostgreSQL database exactly once per event:
@@ -23,7 +24,8 @@ import java.util.UUID;
  * }</pre>
  *
  * <p>The inbox begins a transaction, records the event, calls the handler and commits. Any exception rolls both back. A duplicate never
- * reaches the handler, and a restored database catches up by itself. Immutable; each setter returns a new inbox.
+ * reaches the handler, and a restored database catches up by itself. An injected inbox applies the settings
+ * {@code replicatedlog.consumer.NAME.*} in every {@code consume} method, and they win over the code. Immutable; each setter returns a new inbox.
  */
 public final class Inbox {
 
@@ -31,23 +33,36 @@ public final class Inbox {
     private final Transactions transactions;
     private final Setup setup;
 
-    /** @param consumers the settings below {@code replicatedlog.consumer} */
-    private record Setup(
-            Schema schema, boolean creates, List<String> idFields, Tracing tracing, ServiceSettings consumers) {}
+    private final Service service;
+
+    private record Setup(Schema schema, boolean creates, List<String> idFields, Tracing tracing) {}
+
+    /**
+     * What a framework adds.
+     *
+     * @param consumers the settings below {@code replicatedlog.consumer}
+     * @param started learns of each consumer, by its name
+     */
+    record Service(ServiceSettings consumers, BiConsumer<String, PausableConsumer> started) {}
 
     /** Uses the table {@code inbox} and the field {@code eventId}. Opens no connection. */
     public Inbox(LogClient log, Transactions transactions) {
-        this(log, transactions, ServiceSettings.below("", name -> Optional.empty()));
-    }
-
-    Inbox(LogClient log, Transactions transactions, ServiceSettings consumers) {
         this(
                 log,
                 transactions,
-                new Setup(new Schema("inbox", "inbox"), false, List.of(EventFields.ID), Tracing.NONE, consumers));
+                new Service(ServiceSettings.below("", name -> Optional.empty()), (name, consumer) -> {}));
     }
 
-    private Inbox(LogClient log, Transactions transactions, Setup setup) {
+    Inbox(LogClient log, Transactions transactions, Service service) {
+        this(
+                log,
+                transactions,
+                new Setup(new Schema("inbox", "inbox"), false, List.of(EventFields.ID), Tracing.NONE),
+                service);
+    }
+
+    private Inbox(LogClient log, Transactions transactions, Setup setup, Service service) {
+        this.service = service;
         this.log = Objects.requireNonNull(log, "log");
         this.transactions = Objects.requireNonNull(transactions, "transactions");
         this.setup = setup;
@@ -58,20 +73,14 @@ public final class Inbox {
         return new Inbox(
                 log,
                 transactions,
-                new Setup(
-                        new Schema("inbox", name),
-                        setup.creates(),
-                        setup.idFields(),
-                        setup.tracing(),
-                        setup.consumers()));
+                new Setup(new Schema("inbox", name), setup.creates(), setup.idFields(), setup.tracing()),
+                service);
     }
 
     /** Lets each consumer create the tables before its first event, if they are missing. */
     public Inbox creatingTables() {
         return new Inbox(
-                log,
-                transactions,
-                new Setup(setup.schema(), true, setup.idFields(), setup.tracing(), setup.consumers()));
+                log, transactions, new Setup(setup.schema(), true, setup.idFields(), setup.tracing()), service);
     }
 
     /** Reads the event id from the first of these top-level fields that an event has. Two events of a stream with the same value count as one. */
@@ -79,7 +88,8 @@ public final class Inbox {
         return new Inbox(
                 log,
                 transactions,
-                new Setup(setup.schema(), setup.creates(), List.of(names), setup.tracing(), setup.consumers()));
+                new Setup(setup.schema(), setup.creates(), List.of(names), setup.tracing()),
+                service);
     }
 
     /** Runs each transaction in a span that continues the event's trace. */
@@ -87,82 +97,76 @@ public final class Inbox {
         return new Inbox(
                 log,
                 transactions,
-                new Setup(
-                        setup.schema(),
-                        setup.creates(),
-                        setup.idFields(),
-                        Objects.requireNonNull(tracing),
-                        setup.consumers()));
+                new Setup(setup.schema(), setup.creates(), setup.idFields(), Objects.requireNonNull(tracing)),
+                service);
     }
 
     /**
-     * Starts a consumer of typed events. An injected inbox takes its options from {@code replicatedlog.consumer.NAME.*}.
+     * Starts a consumer of typed events.
      *
-     * @return empty if those settings disable the consumer
+     * @return empty if a setting disables the consumer
      */
     public <E> Optional<LogConsumer> consume(String name, String streams, Class<E> type, EventHandler<E> handler) {
-        ServiceSettings settings = setup.consumers().group(name);
-        Events<E> events = ConsumerSettings.ignoring(settings, log.events(type));
-        ConsumerOptions options = ConsumerSettings.options(settings);
-        Inbox configured = configuredFor(name);
-        return settings.isOn("enabled", true)
-                ? Optional.of(configured.consume(name, streams, events, options, handler))
-                : Optional.empty();
+        return Optional.of(consume(name, streams, log.events(type), new ConsumerOptions(), handler))
+                .filter(any -> isEnabled(name));
+    }
+
+    /**
+     * Starts a consumer of typed events with explicit options. An ignored type costs no transaction.
+     *
+     * @return a consumer that is never active if a setting disables it
+     * @throws IllegalArgumentException if the handler's method is declared to run outside of the inbox's transaction
+     */
+    public <E> LogConsumer consume(
+            String name, String streams, Events<E> events, ConsumerOptions options, EventHandler<E> handler) {
+        Events<E> wanted = ConsumerSettings.ignoring(service.consumers().group(name), events);
+        return start(
+                name,
+                options,
+                new HandlerMethods(handler, events.type()),
+                (complete, once) -> wanted.consume(
+                        name, streams, complete, event -> once.handle(event.delivery(), () -> handler.handle(event))));
+    }
+
+    /** Starts a consumer of raw entries, like {@link #consume(String, String, Events, ConsumerOptions, EventHandler)}. */
+    public LogConsumer consume(String name, String streams, ConsumerOptions options, EntryHandler handler) {
+        return start(
+                name,
+                options,
+                new HandlerMethods(handler, Delivery.class),
+                (complete, once) ->
+                        log.consume(name, streams, complete, entry -> once.handle(entry, () -> handler.handle(entry))));
+    }
+
+    private boolean isEnabled(String consumer) {
+        return service.consumers().group(consumer).isOn("enabled", true);
     }
 
     Inbox configuredFor(String consumer) {
-        return setup.consumers()
+        return service.consumers()
                 .group(consumer)
                 .optional("id-field", names -> idField(ServiceSettings.list(names)))
                 .orElse(this);
     }
 
-    /** Starts a consumer of typed events with explicit options. An ignored type costs no transaction. */
-    public <E> LogConsumer consume(
-            String name, String streams, Events<E> events, ConsumerOptions options, EventHandler<E> handler) {
-        Objects.requireNonNull(handler, "handler");
-        return events.consume(
-                name,
-                streams,
-                withCheckpoints(name, options),
-                event -> handle(name, event.delivery(), () -> handler.handle(event)));
-    }
-
-    /** Starts a consumer of raw entries. */
-    public LogConsumer consume(String name, String streams, ConsumerOptions options, EntryHandler handler) {
-        Objects.requireNonNull(handler, "handler");
-        return log.consume(
-                name,
-                streams,
-                withCheckpoints(name, options),
-                entry -> handle(name, entry, () -> handler.handle(entry)));
-    }
-
-    private ConsumerOptions withCheckpoints(String name, ConsumerOptions options) {
-        return options.outageOnJdbc()
-                .outageOnLog()
-                .checkpointsIn(new InboxTable(
-                        transactions.dataSource(), setup.schema(), name, options.isParallel(), setup.creates()));
-    }
-
-    private void handle(String name, Delivery entry, Transactions.Work handler) throws Exception {
-        Optional<String> id = entry.erasure()
-                ? Optional.empty()
-                : setup.idFields().stream()
-                        .flatMap(field -> EventFields.valueIn(entry.message(), field).stream())
-                        .findFirst();
-        UUID key = id.map(text -> EventKeys.ofId(entry.stream(), text))
-                .orElseGet(() -> EventKeys.ofEntry(entry.offset(), entry.timestamp()));
-        // An erasure that is repeated after a restore of the log is a new one, and raises no doubt.
-        InboxTable.Row row =
-                new InboxTable.Row(key, entry.offset(), entry.timestamp(), id.isEmpty() && !entry.erasure());
-        InboxClaim claim = ((ClaimedDelivery) entry).claim();
-        // The scope includes the commit, because a framework's callbacks may write events just before it.
-        setup.tracing()
-                .inSpan(
-                        name,
-                        entry,
-                        any -> new HandlerScope(name, key, entry, transactions)
-                                .run(() -> claim.handleOnce(entry, row, transactions, handler)));
+    private LogConsumer start(
+            String name,
+            ConsumerOptions given,
+            HandlerMethods handler,
+            BiFunction<ConsumerOptions, InboxTransaction, LogConsumer> consume) {
+        ConsumerOptions options = ConsumerSettings.options(service.consumers().group(name), given);
+        EventIdentity identity = new EventIdentity(configuredFor(name).setup.idFields());
+        PausableConsumer consumer = new PausableConsumer(() -> {
+            InboxTable table = new InboxTable(transactions, setup.schema(), name, identity, options, setup.creates());
+            return consume.apply(
+                    options.checkpointsIn(table),
+                    new InboxTransaction(name, table, identity, transactions, setup.tracing()));
+        });
+        if (isEnabled(name)) {
+            handler.requireJoining(transactions);
+            consumer.resume();
+            service.started().accept(name, consumer);
+        }
+        return consumer;
     }
 }

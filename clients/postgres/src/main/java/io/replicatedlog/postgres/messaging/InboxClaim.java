@@ -2,21 +2,17 @@ package io.replicatedlog.postgres.messaging;
 
 import io.replicatedlog.client.consumer.CheckpointStore;
 import io.replicatedlog.client.consumer.Delivery;
-import io.replicatedlog.client.consumer.HandlerUnavailableException;
-import io.replicatedlog.postgres.messaging.InboxTable.Proof;
+import io.replicatedlog.postgres.messaging.InboxTable.Expected;
 import io.replicatedlog.postgres.messaging.InboxTable.Row;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /**
  * Records events for one owner, and notices when the database loses any of them.
@@ -60,99 +56,40 @@ final class InboxClaim implements CheckpointStore.Claim {
         return new ClaimedDelivery(entry, this);
     }
 
-    /** Records an event and runs its handler in one transaction, unless the event is a duplicate. */
-    void handleOnce(Delivery entry, Row row, Transactions transactions, Transactions.Work handler) throws Exception {
-        AtomicReference<Optional<UUID>> duplicate = new AtomicReference<>();
-        try {
-            transactions.run(() -> {
-                duplicate.set(transactions.join(connection -> record(connection, entry, row)));
-                if (duplicate.get().isEmpty()) {
-                    handler.run();
-                    if (table.hasLostWork()) {
-                        requireOpen(transactions, row);
-                    }
-                    commits.attempt(row.key());
-                }
-            });
-        } catch (Exception e) {
-            throw duplicate.get() == null ? beforeHandler(e) : e;
-        }
-        committed(entry, duplicate.get().orElse(row.key()), commits.confirm(row.key()));
+    /** @return the id of the transaction; empty if the row exists, or the database lacks this claim or the event's predecessors */
+    OptionalLong record(Connection connection, Delivery entry, Row row) {
+        return isLost ? OptionalLong.empty() : table.insert(connection, row, expectedBefore(entry));
     }
 
-    /** The event cannot be the cause, so it must not become a dead letter. */
-    private HandlerUnavailableException beforeHandler(Exception failure) {
-        if (failure instanceof HandlerUnavailableException known) {
-            return known;
-        }
-        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(20)
-                .filter(SQLException.class::isInstance)
-                .findFirst()
-                .map(cause -> table.unavailable((SQLException) cause))
-                .orElseGet(() ->
-                        new HandlerUnavailableException("the inbox cannot begin a transaction: " + failure, failure));
+    void committing(UUID key) {
+        commits.attempt(key);
     }
 
-    /** @return the key of the existing row if the event is a duplicate */
-    private Optional<UUID> record(Connection connection, Delivery entry, Row row) throws SQLException {
-        // The dead letter of a trimmed entry is retried from a copy, which has another timestamp.
-        Optional<UUID> original =
-                row.isWithoutId() && entry.generation() < 0 ? table.keyAt(connection, row.offset()) : Optional.empty();
-        if (original.isPresent() || !isLost && table.insert(connection, row, proofBefore(entry))) {
-            return original;
-        }
-        if (table.contains(connection, row.key())) {
-            return Optional.of(row.key());
-        }
-        lose();
-        throw new HandlerUnavailableException("the database was restored, or another instance has taken over");
-    }
-
-    /**
-     * PostgreSQL silently turns the commit of a failed transaction into a rollback. That looks like a restore, and would repeat forever.
-     * The check costs a round trip, so it begins after the first loss.
-     */
-    private void requireOpen(Transactions transactions, Row row) throws SQLException {
-        String rule =
-                "The handler returned although its transaction was rolled back. Let SQL errors propagate, or use a savepoint";
-        try {
-            if (!transactions.join(connection -> table.contains(connection, row.key()))) {
-                throw new IllegalStateException(rule);
-            }
-        } catch (SQLException e) {
-            if ("25P02".equals(e.getSQLState())) {
-                throw new IllegalStateException(rule, e);
-            }
-            throw e;
-        }
-    }
-
-    private synchronized Proof proofBefore(Delivery entry) {
+    private synchronized Expected expectedBefore(Delivery entry) {
         Set<UUID> keys = new HashSet<>();
         for (String lane : List.of(entry.stream(), COMMON_LANE)) {
             Optional.ofNullable(lastByLane.get(lane)).ifPresent(keys::add);
         }
-        return new Proof(lockKey, claim, storedSerial, keys);
+        return new Expected(lockKey, claim, storedSerial, keys);
     }
 
-    private synchronized void committed(Delivery entry, UUID key, boolean isNew) {
+    synchronized void committed(Delivery entry, UUID key) {
         sinceCheckpoint.add(key);
-        if (isNew) { // an older row says nothing about the commits since
+        if (commits.confirm(key)) { // an older row says nothing about the commits since
             lastByLane.put(isParallel && !entry.erasure() ? entry.stream() : COMMON_LANE, key);
         }
     }
 
-    private synchronized Proof proofOfAll() {
-        return new Proof(lockKey, claim, storedSerial, Set.copyOf(sinceCheckpoint));
+    private synchronized Expected expectedOfAll() {
+        return new Expected(lockKey, claim, storedSerial, Set.copyOf(sinceCheckpoint));
     }
 
     @Override
     public void store(String checkpoint) {
-        Proof proof = proofOfAll();
+        Expected expected = expectedOfAll();
         sentSerial++;
-        if (table.store(proof, sentSerial, checkpoint)) {
-            stored(proof.keys());
+        if (table.store(expected, sentSerial, checkpoint)) {
+            stored(expected.keys());
         } else {
             lose();
         }
@@ -166,14 +103,14 @@ final class InboxClaim implements CheckpointStore.Claim {
 
     @Override
     public void verify() {
-        if (table.holds(proofOfAll())) {
+        if (table.holds(expectedOfAll())) {
             table.endRivals(claim);
         } else {
             lose();
         }
     }
 
-    private void lose() {
+    void lose() {
         table.noteLostWork();
         isLost = true;
     }

@@ -1,20 +1,25 @@
 package io.replicatedlog.postgres.messaging;
 
+import io.replicatedlog.client.FeedEvent;
 import io.replicatedlog.client.consumer.CheckpointStore;
+import io.replicatedlog.client.consumer.ConsumerOptions;
 import io.replicatedlog.client.consumer.HandlerUnavailableException;
 import io.replicatedlog.postgres.Database;
 import io.replicatedlog.postgres.OperatorNeededException;
 import io.replicatedlog.postgres.Schema;
 import java.security.SecureRandom;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
+import java.util.logging.Logger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -24,8 +29,8 @@ final class InboxTable implements CheckpointStore {
     private static final int FORMAT = 1;
     private static final SecureRandom CLAIMS = new SecureRandom();
 
-    /** Selects the consumer's state if a {@link Proof} holds. */
-    private static final String PROVEN = """
+    /** Selects the consumer's state if the database is as {@link Expected}. */
+    private static final String AS_EXPECTED = """
             s.consumer = ? AND s.claim = ? AND s.serial >= ?
             AND (SELECT count(*) FROM ${table} i WHERE i.event_key = ANY (?::text[]::uuid[]) AND i.consumer = s.consumer) = ?""";
 
@@ -34,15 +39,17 @@ final class InboxTable implements CheckpointStore {
             INSERT INTO ${table} (event_key, log_offset, log_time, without_id, consumer)
             SELECT ?, ?, ?, ?, consumer FROM ${table_state} s
             WHERE s.consumer = ? AND s.claim = ? AND s.serial >= ? %s AND pg_try_advisory_xact_lock_shared(?, ?)
-            ON CONFLICT DO NOTHING""";
+            ON CONFLICT DO NOTHING RETURNING txid_current()""";
 
     private static final String HAS_KEY =
             " AND (SELECT true FROM ${table} i WHERE i.event_key = ? AND i.consumer = s.consumer)";
 
-    private final DataSource pool;
+    private final Transactions transactions;
     private final Schema schema;
     private final String consumer;
-    private final boolean isParallel;
+    private final EventIdentity identity;
+    private final ConsumerOptions options;
+    private final DroppedDuplicates dropped;
 
     /** {@link #RECORD} for each number of keys. */
     private final List<String> recordSql;
@@ -51,18 +58,27 @@ final class InboxTable implements CheckpointStore {
     private volatile boolean mustCreate;
 
     private volatile boolean hasLostWork;
+    private volatile boolean mayEndRivals = true;
 
-    /** Holds if the claim is the current one, and the database contains its checkpoint and these keys. */
-    record Proof(int lockKey, int claim, long serial, Set<UUID> keys) {}
+    /** What a claim expects of the database: that it is the current one, and that its checkpoint and these keys are there. */
+    record Expected(int lockKey, int claim, long serial, Set<UUID> keys) {}
 
     /** The row for one event. */
-    record Row(UUID key, long offset, long timestamp, boolean isWithoutId) {}
+    record Row(UUID key, EntryMark entry, boolean isWithoutId) {}
 
-    InboxTable(DataSource pool, Schema schema, String consumer, boolean isParallel, boolean creates) {
-        this.pool = pool;
+    InboxTable(
+            Transactions transactions,
+            Schema schema,
+            String consumer,
+            EventIdentity identity,
+            ConsumerOptions options,
+            boolean creates) {
+        this.transactions = transactions;
         this.schema = schema;
         this.consumer = consumer;
-        this.isParallel = isParallel;
+        this.identity = identity;
+        this.options = options;
+        this.dropped = new DroppedDuplicates(consumer);
         this.mustCreate = creates;
         this.recordSql = Stream.of(0, 1, 2)
                 .map(keys -> schema.sql(RECORD.formatted(HAS_KEY.repeat(keys))))
@@ -82,7 +98,7 @@ final class InboxTable implements CheckpointStore {
     @Override
     public Optional<String> read() {
         if (mustCreate) {
-            create(pool, schema);
+            create(transactions.dataSource(), schema);
             mustCreate = false;
         }
         return first(
@@ -115,11 +131,28 @@ final class InboxTable implements CheckpointStore {
                         checkpoint,
                         consumer);
         endRivals(claim);
-        return lockKey.map(key -> new InboxClaim(this, key, claim, isParallel));
+        return lockKey.map(key -> new InboxClaim(this, key, claim, options.isParallel()));
     }
 
     /** A paused predecessor's open transaction would block its event for as long as the pause lasts. Only the login role may end it. */
     void endRivals(int claim) {
+        try {
+            if (mayEndRivals) {
+                terminateSessions(claim);
+            }
+        } catch (HandlerUnavailableException e) {
+            if (!(e.getCause() instanceof SQLException cause && "42501".equals(cause.getSQLState()))) {
+                throw e;
+            }
+            mayEndRivals = false;
+            Logger.getLogger(Inbox.class.getName())
+                    .warning("Consumer " + consumer
+                            + " will wait for the open transactions of a hung instance, because it cannot end them: "
+                            + Database.cause(cause));
+        }
+    }
+
+    private void terminateSessions(int claim) {
         first("""
                 SELECT CASE WHEN set_config('role', 'none', true) IS NOT NULL THEN pg_terminate_backend(l.pid) END
                 FROM ${table_state} s, pg_locks l JOIN pg_stat_activity a USING (pid)
@@ -144,65 +177,135 @@ final class InboxTable implements CheckpointStore {
     }
 
     /** A statement that arrives after its successor changes nothing. */
-    boolean store(Proof proof, long serial, String checkpoint) {
-        return proves(
-                proof,
-                "UPDATE ${table_state} s SET serial = ?, checkpoint = ?::jsonb WHERE s.serial < ? AND " + PROVEN
+    boolean store(Expected expected, long serial, String checkpoint) {
+        return finds(
+                expected,
+                "UPDATE ${table_state} s SET serial = ?, checkpoint = ?::jsonb WHERE s.serial < ? AND " + AS_EXPECTED
                         + " RETURNING 1",
                 serial,
                 checkpoint,
                 serial);
     }
 
-    boolean holds(Proof proof) {
-        return proves(proof, "SELECT FROM ${table_state} s WHERE " + PROVEN);
+    boolean holds(Expected expected) {
+        return finds(expected, "SELECT FROM ${table_state} s WHERE " + AS_EXPECTED);
     }
 
-    private boolean proves(Proof proof, String sql, Object... leading) {
-        String[] keys = proof.keys().stream().map(UUID::toString).toArray(String[]::new);
-        Stream<Object> ofProof = Stream.of(consumer, proof.claim(), proof.serial(), keys, keys.length);
-        return first(
-                        sql,
-                        row -> true,
-                        Stream.concat(Stream.of(leading), ofProof).toArray())
+    private boolean finds(Expected expected, String sql, Object... leading) {
+        String[] keys = expected.keys().stream().map(UUID::toString).toArray(String[]::new);
+        Stream<Object> values = Stream.of(consumer, expected.claim(), expected.serial(), keys, keys.length);
+        return first(sql, row -> true, Stream.concat(Stream.of(leading), values).toArray())
                 .isPresent();
     }
 
-    /** @return false if the row exists, or the proof does not hold */
-    boolean insert(Connection connection, Row row, Proof proof) {
+    /** @return the id of the transaction; empty if the row exists, or the database is not as expected */
+    OptionalLong insert(Connection connection, Row row, Expected expected) {
         List<Object> values = new ArrayList<>(List.of(
-                row.key(), row.offset(), row.timestamp(), row.isWithoutId(), consumer, proof.claim(), proof.serial()));
-        values.addAll(proof.keys());
-        values.addAll(List.of(proof.lockKey(), proof.claim()));
-        try (PreparedStatement statement =
-                connection.prepareStatement(recordSql.get(proof.keys().size()))) {
-            for (int i = 0; i < values.size(); i++) {
-                statement.setObject(i + 1, values.get(i));
-            }
-            return statement.executeUpdate() == 1;
+                row.key(),
+                row.entry().offset(),
+                row.entry().timestamp(),
+                row.isWithoutId(),
+                consumer,
+                expected.claim(),
+                expected.serial()));
+        values.addAll(expected.keys());
+        values.addAll(List.of(expected.lockKey(), expected.claim()));
+        try {
+            return JoinedStatement.query(
+                            connection,
+                            recordSql.get(expected.keys().size()),
+                            result -> result.getLong(1),
+                            values.toArray())
+                    .stream()
+                    .mapToLong(Long::longValue)
+                    .findFirst();
         } catch (SQLException e) {
             throw TableFailures.of("inbox", schema, e);
         }
     }
 
-    boolean contains(Connection connection, UUID key) throws SQLException {
-        return find(connection, "event_key = ?", key).isPresent();
+    Optional<Row> find(Connection connection, UUID key) throws SQLException {
+        return rows(connection, "event_key = ?", key).stream().findFirst();
     }
 
-    /** Returns the key under which an entry without an id is recorded. */
-    Optional<UUID> keyAt(Connection connection, long offset) throws SQLException {
-        return find(connection, "without_id AND log_offset = ?", offset);
+    Optional<Row> withoutIdAt(Connection connection, long offset) throws SQLException {
+        return rows(connection, "without_id AND log_offset = ?", offset).stream()
+                .findFirst();
     }
 
-    private Optional<UUID> find(Connection connection, String condition, Object value) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(
-                schema.sql("SELECT event_key FROM ${table} WHERE consumer = ? AND " + condition))) {
-            statement.setString(1, consumer);
-            statement.setObject(2, value);
-            try (ResultSet rows = statement.executeQuery()) {
-                return rows.next() ? Optional.of(UUID.fromString(rows.getString(1))) : Optional.empty();
-            }
+    private List<Row> rows(Connection connection, String condition, Object value) throws SQLException {
+        return JoinedStatement.query(
+                connection,
+                schema.sql("SELECT event_key, log_offset, log_time, without_id FROM ${table} WHERE consumer = ? AND "
+                        + condition),
+                row -> new Row(
+                        UUID.fromString(row.getString(1)),
+                        new EntryMark(row.getLong(2), row.getLong(3)),
+                        row.getBoolean(4)),
+                consumer,
+                value);
+    }
+
+    /** Remembers which entry was handled in place of a duplicate, because an erasure of that duplicate also takes its id. */
+    void link(Connection connection, EntryMark duplicate, EntryMark handled) throws SQLException {
+        if (options.hasErasures() && !duplicate.equals(handled)) {
+            JoinedStatement.query(
+                    connection,
+                    schema.sql(
+                            "INSERT INTO ${table} (event_key, log_offset, log_time, without_id, consumer) VALUES (?, ?, ?, false, ?) ON CONFLICT DO NOTHING RETURNING 1"),
+                    row -> true,
+                    EventKeys.ofDuplicate(duplicate),
+                    handled.offset(),
+                    handled.timestamp(),
+                    consumer);
         }
+    }
+
+    @Override
+    public List<EntryMark> firstDeliveries(List<FeedEvent.Entry> entries) {
+        String[] keys = entries.stream()
+                .map(entry -> identity.keyOf(entry.stream(), entry.message())
+                        .orElseGet(() -> EventKeys.ofDuplicate(EntryMark.of(entry)))
+                        .toString())
+                .toArray(String[]::new);
+        try {
+            Map<String, EntryMark> handled =
+                    transactions
+                            .join(connection -> rows(connection, "event_key = ANY (?::text[]::uuid[])", keys))
+                            .stream()
+                            .collect(Collectors.toMap(row -> row.key().toString(), Row::entry));
+            return IntStream.range(0, keys.length)
+                    .mapToObj(i -> handled.getOrDefault(keys[i], EntryMark.of(entries.get(i))))
+                    .toList();
+        } catch (SQLException e) {
+            throw unavailable(e);
+        }
+    }
+
+    @Override
+    public String name() {
+        return first(
+                        "SELECT " + schema.qualifiedName()
+                                + " || ' on the server that started at ' || to_char(pg_postmaster_start_time() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS UTC')",
+                        row -> row.getString(1))
+                .orElseThrow();
+    }
+
+    /** Returns a setting that ends a transaction of this length, unless the server has restarted meanwhile. */
+    Optional<String> timeoutBelow(long ms) {
+        return first("""
+                SELECT name FROM unnest(ARRAY['transaction_timeout', 'idle_in_transaction_session_timeout']) name
+                WHERE current_setting(name, true)::interval BETWEEN '1 ms' AND ? * interval '1 ms'
+                AND pg_postmaster_start_time() < now() - ? * interval '1 ms'""", row -> row.getString(1), ms, ms);
+    }
+
+    DroppedDuplicates dropped() {
+        return dropped;
+    }
+
+    @Override
+    public long duplicates() {
+        return dropped.count();
     }
 
     HandlerUnavailableException unavailable(SQLException failure) {
@@ -219,7 +322,7 @@ final class InboxTable implements CheckpointStore {
     }
 
     private <T> Optional<T> first(String sql, Database.RowReader<T> reader, Object... parameters) {
-        try (Database database = new Database(pool)) {
+        try (Database database = new Database(transactions.dataSource())) {
             return database.queryByIndex(schema.sql(sql), reader, parameters).stream()
                     .findFirst();
         } catch (SQLException e) {

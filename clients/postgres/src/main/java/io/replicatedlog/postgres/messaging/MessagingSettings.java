@@ -2,6 +2,7 @@ package io.replicatedlog.postgres.messaging;
 
 import io.replicatedlog.client.LogClient;
 import io.replicatedlog.client.service.ServiceSettings;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Makes the inbox and the outboxes of a framework's service from {@code replicatedlog.*}. Applications inject those instead. Thread-safe. */
@@ -26,11 +27,19 @@ public final class MessagingSettings {
 
     /** Returns the inbox. By default it shares the outbox's data source, because both must be in one transaction. */
     public Inbox inbox() {
+        return inbox((name, consumer) -> {});
+    }
+
+    /** Returns the inbox, for a framework that follows the consumers which the application starts on it. */
+    public Inbox inbox(BiConsumer<String, PausableConsumer> started) {
         ServiceSettings own = settings.group("inbox");
         Transactions database =
                 own.orElse("data-source", settings.text("outbox.data-source").orElse(""), transactions);
         Inbox inbox = own.orElse(
-                "table", "inbox", new Inbox(log, database, settings.group("consumer")).tracing(tracing)::table);
+                "table",
+                "inbox",
+                new Inbox(log, database, new Inbox.Service(settings.group("consumer"), started)).tracing(tracing)
+                        ::table);
         boolean creates = own.isOn("create", false);
         own.refuseUnknown();
         return creates ? inbox.creatingTables() : inbox;
@@ -49,6 +58,7 @@ public final class MessagingSettings {
                     + ". If another process relays its rows, also set " + own.nameOf("enabled") + "=false");
         }
         Outbox<E> outbox = new Outbox<>(log.events(type), own.orElse("data-source", "", transactions)).tracing(tracing);
-        return own.orElse("table", "outbox", outbox::table);
+        Outbox<E> named = own.orElse("table", "outbox", outbox::table);
+        return own.isOn("enabled", true) ? named.relayedByService() : named;
     }
 }

@@ -8,9 +8,12 @@ import java.sql.SQLException;
 /** Explains why one of the library's own statements has failed. No event is to blame, so a consumer waits and counts no attempt. */
 final class TableFailures {
 
+    /** The state of a rejection by {@link RelayCheck}. PostgreSQL does not use it. */
+    static final String NO_RELAY = "42RLY";
+
     private TableFailures() {}
 
-    /** Returns whether a table, a column, a function or a privilege is missing. */
+    /** Returns whether a table, a column, a function, a privilege or a relay is missing. */
     static boolean isOfSetup(SQLException failure) {
         return String.valueOf(failure.getSQLState()).matches("42(?!P05)...|3F000");
     }
@@ -18,12 +21,17 @@ final class TableFailures {
     /** @param kind {@code inbox} or {@code outbox} */
     static HandlerUnavailableException of(String kind, Schema schema, SQLException failure) {
         String cause = Database.cause(failure);
+        if (NO_RELAY.equals(failure.getSQLState())) {
+            return new HandlerUnavailableException(cause, failure);
+        }
         if (!isOfSetup(failure)) {
             return new HandlerUnavailableException("the database is unavailable (" + cause + ")", failure);
         }
         String remedy = "42501".equals(failure.getSQLState())
                 ? "Grant the privileges that docs/develop/inbox.md lists"
-                : "Unless a restore is running, run the SQL of \"replicated-log " + kind
+                : "If they are in another schema, set replicatedlog." + kind
+                        + ".table=SCHEMA.TABLE. Otherwise, unless a restore is running, run the SQL of \"replicated-log "
+                        + kind
                         + (kind.equals(schema.table()) ? "" : " --table " + schema.table())
                         + " --print-schema\" in a migration, or set replicatedlog." + kind + ".create=true";
         return new HandlerUnavailableException(

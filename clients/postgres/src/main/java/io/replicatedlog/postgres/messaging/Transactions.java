@@ -1,5 +1,6 @@
 package io.replicatedlog.postgres.messaging;
 
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -23,6 +24,11 @@ public interface Transactions {
      * @throws IllegalStateException if the thread has no transaction on this database; the message says how to begin one
      */
     <T> T join(Statements<T> statements) throws SQLException;
+
+    /** Returns whether a method is declared to run outside of its caller's transaction, as with {@code REQUIRES_NEW}. */
+    default boolean isLeftBy(Method method) {
+        return false;
+    }
 
     /** The body of a transaction. */
     @FunctionalInterface

@@ -68,6 +68,10 @@ final class Deletions {
         }
         boolean isDone = false;
         for (Row row : erasures.rows()) {
+            // After a restore, a consumer keeps its copy of a later event only if the log has that event again.
+            if (table.hasBacklogBefore(row)) {
+                break;
+            }
             try {
                 if (!logged.contains(row)) {
                     Work.answer(log.eraseBefore(

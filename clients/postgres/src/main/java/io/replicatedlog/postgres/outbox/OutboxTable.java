@@ -25,7 +25,10 @@ final class OutboxTable {
 
     /** The listed rows, for {@link #columns}. */
     static final String LISTED =
-            "unnest(?::bigint[], ?::text[], ?::text[], ?::bigint[]) AS r (id, tag, erases, log_offset)";
+            "unnest(?::bigint[], ?::text[], ?::text[], ?::bigint[], ?::text[]) AS r (id, tag, erases, log_offset, event)";
+
+    /** The tag of a lost row also names its event, so that the row can go once a handler has written that event again. */
+    static final String LOST_TAG = "concat_ws(':', tag, nullif(event, ''))";
 
     /** Pairs a row {@code o} with a listed one {@code r}. An erasure that was {@linkplain #RECALL recalled} has a new id. */
     static final String IS_LISTED = "o.tag = r.tag AND (o.id = r.id OR o.erases AND o.stream = r.erases)";
@@ -169,6 +172,17 @@ final class OutboxTable {
                 ORDER BY refused_at, place LIMIT ?""", isRefused, most);
     }
 
+    /** Returns whether the next row to send is older than an erasure's receipt. */
+    boolean hasBacklogBefore(Row erasure) throws SQLException {
+        return !database.queryByIndex(
+                        schema.sql("""
+                        SELECT FROM ${table} WHERE id = ? AND sent_at > (
+                            SELECT created_at FROM ${table} WHERE sent_at IS NULL
+                                AND stream NOT IN (SELECT stream FROM ${table} WHERE refusal IS NOT NULL AND sent_at IS NULL)
+                            ORDER BY place LIMIT 1)"""), row -> true, erasure.key().id())
+                .isEmpty();
+    }
+
     private Batch batch(String rows, Object... parameters) throws SQLException {
         List<State> state = new ArrayList<>();
         List<Optional<Row>> found = database.queryByIndex(
@@ -207,10 +221,13 @@ final class OutboxTable {
         return row.getString("tag") == null
                 ? Optional.empty()
                 : Optional.of(new Row(
-                        new Key(
-                                row.getLong("id"),
-                                row.getString("tag"),
-                                row.getBoolean("erases") ? row.getString("stream") : ""),
+                        row.getBoolean("erases")
+                                ? new Key(row.getLong("id"), row.getString("tag"), row.getString("stream"), "")
+                                : Key.ofMessage(
+                                        row.getLong("id"),
+                                        row.getString("tag"),
+                                        row.getString("stream"),
+                                        row.getString("message")),
                         row.getString("stream"),
                         row.getString("message"),
                         row.getLong("log_offset")));
@@ -232,12 +249,15 @@ final class OutboxTable {
                         listed AS (SELECT r.*, log_id FROM moved, %s),
                         marked AS (
                             UPDATE ${table} o SET sent_at = now(), log_offset = r.log_offset, refusal = NULL, refused_at = NULL
-                            FROM listed r WHERE o.id = r.id AND o.tag = r.tag RETURNING o.id, o.tag),
-                        lacking AS (SELECT * FROM listed WHERE (id, tag) NOT IN (SELECT * FROM marked)),
+                            FROM listed r WHERE o.id = r.id AND o.tag = r.tag RETURNING o.id, o.tag, r.event),
+                        rewritten AS (
+                            DELETE FROM ${table_lost} WHERE EXISTS (SELECT FROM marked WHERE event <> '')
+                                AND (split_part(tag, ':', 2) IN (SELECT event FROM marked WHERE event <> '')) IS TRUE),
+                        lacking AS (SELECT * FROM listed WHERE (id, tag) NOT IN (SELECT id, tag FROM marked)),
                         recalled AS (%s FROM lacking WHERE erases <> '')
                         INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id)
-                        SELECT id, tag, nullif(erases, ''), log_offset, log_id FROM lacking
-                        ON CONFLICT DO NOTHING RETURNING log_offset""".formatted(lastEntry.assignment(), LISTED, RECALL)),
+                        SELECT id, %s, nullif(erases, ''), log_offset, log_id FROM lacking
+                        ON CONFLICT DO NOTHING RETURNING log_offset""".formatted(lastEntry.assignment(), LISTED, RECALL, LOST_TAG)),
                         row -> row.getLong(1),
                         until.offset(),
                         LastEntryColumn.value(until),
@@ -246,7 +266,8 @@ final class OutboxTable {
                         listed[0],
                         listed[1],
                         listed[2],
-                        listed[3])
+                        listed[3],
+                        listed[4])
                 .stream()
                 .mapToLong(Long::longValue)
                 .summaryStatistics();
@@ -258,7 +279,8 @@ final class OutboxTable {
             sent.stream().mapToLong(one -> one.row().id()).toArray(),
             sent.stream().map(one -> one.row().tag()).toArray(String[]::new),
             sent.stream().map(one -> one.row().erased()).toArray(String[]::new),
-            sent.stream().mapToLong(Sent::offset).toArray()
+            sent.stream().mapToLong(Sent::offset).toArray(),
+            sent.stream().map(one -> one.row().event()).toArray(String[]::new)
         };
     }
 

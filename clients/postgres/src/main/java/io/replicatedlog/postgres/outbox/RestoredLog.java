@@ -94,7 +94,7 @@ final class RestoredLog {
 
     private void readReceipts() throws SQLException {
         database.script("CREATE TEMPORARY TABLE receipted (id bigint, tag text, erases text, log_offset bigint,"
-                + " is_new boolean) ON COMMIT DROP");
+                + " event text, is_new boolean) ON COMMIT DROP");
         long lowestId = database.one(schema.sql("SELECT min(id) FROM ${table}"), row -> row.getLong(1));
         Bookmark from = Bookmark.START;
         do {
@@ -172,8 +172,8 @@ final class RestoredLog {
         String lacking = " FROM receipted r WHERE is_new AND NOT EXISTS (SELECT FROM ${table} o WHERE "
                 + OutboxTable.IS_LISTED + ")";
         lost = update(
-                "INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id) SELECT id, tag, nullif(erases, ''), log_offset, ?"
-                        + lacking + " ON CONFLICT DO NOTHING",
+                "INSERT INTO ${table_lost} (id, tag, erases, log_offset, log_id) SELECT id, " + OutboxTable.LOST_TAG
+                        + ", nullif(erases, ''), log_offset, ?" + lacking + " ON CONFLICT DO NOTHING",
                 page.next().logId());
         update(OutboxTable.RECALL + lacking + " AND erases <> ''");
         table.moveTo(page.next(), inherited);

@@ -2,7 +2,11 @@ package io.replicatedlog.postgres.messaging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.replicatedlog.client.EventMapper;
+import io.replicatedlog.client.LogClient;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -10,23 +14,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EventFieldsTest {
 
-    record Concert(String eventId, String eventTime) {}
+    record Concert(String eventId, String eventTime, String type) {}
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             {}                      | {"eventId":"new"}
             {"cents":1.50}          | {"cents":1.50,"eventId":"new"}
             {"eventId":7}           | {"eventId":7}
+            {"event_id":"a"}        | {"event_id":"a","eventId":"a"}
+            {"event_id":null}       | {"eventId":"new","event_id":"new"}
+            {"eventId":""}          | {"eventId":"new"}
             {"eventId":null,"n":1}  | {"n":1,"eventId":"new"}
             {"of":{"eventId":"}"}}  | {"of":{"eventId":"}"},"eventId":"new"}
             """)
     void shouldAddOnlyTheFieldsThatAnEventLacks(String message, String expected) {
-        assertThat(EventFields.adding(
-                        message,
-                        EventFields.parse(message).orElseThrow(),
-                        Concert.class,
-                        Map.of("eventId", "new", "eventTime", "now")))
-                .isEqualTo(expected);
+        UUID id = new UUID(1, 1);
+        Concert concert = new Concert(null, null, null);
+        try (LogClient log = LogClient.builder("http://127.0.0.1:1")
+                .mappers(any -> new EventMapper(event -> message, (json, type) -> concert))
+                .build()) {
+            assertThat(new OutgoingEvent(log.events(Concert.class), concert)
+                            .with(id, List.of(), Map.of("eventTime", "now")))
+                    .isEqualTo(expected.replace("new", id.toString()));
+        }
     }
 
     @ParameterizedTest

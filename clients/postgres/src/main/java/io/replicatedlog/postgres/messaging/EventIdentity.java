@@ -1,0 +1,41 @@
+package io.replicatedlog.postgres.messaging;
+
+import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
+import io.replicatedlog.client.consumer.Delivery;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Decides which entries are the same event: those of one stream with the same id. An entry without an id is an event of its own.
+ *
+ * @param idFields the first one that an event has is its id
+ */
+record EventIdentity(List<String> idFields) {
+
+    static final EventIdentity DEFAULT = new EventIdentity(List.of(EventFields.ID));
+
+    InboxTable.Row rowOf(Delivery entry) {
+        Optional<UUID> key = entry.erasure() ? Optional.empty() : keyOf(entry.stream(), entry.message());
+        // An erasure that is repeated after a restore of the log is a new one, and raises no doubt.
+        return new InboxTable.Row(
+                key.orElseGet(() -> EventKeys.ofEntry(entry.offset(), entry.timestamp())),
+                new EntryMark(entry.offset(), entry.timestamp()),
+                key.isEmpty() && !entry.erasure());
+    }
+
+    /** @return empty for an event without an id */
+    Optional<UUID> keyOf(String stream, String message) {
+        return idFields.stream()
+                .flatMap(field -> EventFields.valueIn(message, field).stream())
+                .findFirst()
+                .map(id -> EventKeys.ofId(stream, id));
+    }
+
+    /** Returns the keys that the event had if its producer wrote it before renaming its type. */
+    List<UUID> formerKeysOf(Delivery entry) {
+        return EventFields.formerIdsIn(entry.message()).stream()
+                .map(id -> EventKeys.ofId(entry.stream(), id))
+                .toList();
+    }
+}
