@@ -369,6 +369,7 @@
               <include>*/src/main/java/**/*.java</include>
               <include>*/src/test/java/**/*.java</include>
               <include>system-tests/programs/*/src/test/java/**/*.java</include>
+              <include>system-tests/programs/contract/**/*.java</include>
               <include>store/fixtures/src/main/java/**/*.java</include>
               <include>clients/*/src/**/*.java</include>
               <include>examples/*/*/src/**/*.java</include>

@@ -2,7 +2,6 @@ package billing;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.quarkus.arc.Arc;
@@ -74,12 +73,5 @@ class AdapterTest {
         } else if (attempt == 2) {
             transaction.setRollbackOnly();
         }
-    }
-
-    @Test
-    void shouldRejectAnEventWithoutATransaction() {
-        var failure = assertThrows(IllegalStateException.class, () -> outbox.append("outside", new Tried(0)));
-
-        assertTrue(failure.getMessage().contains("@Transactional"), failure.getMessage());
     }
 }

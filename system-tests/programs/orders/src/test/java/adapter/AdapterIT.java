@@ -83,7 +83,6 @@ class AdapterIT {
                     """));
             server.start(node.url());
 
-            assertContains(server.call("POST", "/ledger/outside"), "in no transaction");
             assertContains(server.call("PUT", "/loose/unenlisted"), "does not take part");
             for (String fault : List.of("checked", "marked", "replaced")) {
                 assertEquals("written", server.call("PUT", "/ledger/" + fault));

@@ -1,12 +1,13 @@
 package listeners;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.tracing.Tracer;
 import io.replicatedlog.client.DeliveredEvent;
 import io.replicatedlog.client.LogClient;
+import io.replicatedlog.client.consumer.Consumers;
 import io.replicatedlog.junit.KeptLog;
 import io.replicatedlog.postgres.messaging.Inbox;
 import io.replicatedlog.postgres.messaging.Outbox;
@@ -33,6 +34,7 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -166,8 +168,6 @@ class InboxListenersTest {
         try (ConfigurableApplicationContext context = start(storage)) {
             Application application = context.getBean(Application.class);
             assertThat(sql.queryForList("TABLE earlier_tables", String.class)).doesNotContain("inbox", "outbox");
-            assertThatThrownBy(() -> application.outbox.append(name, new Billed(9)))
-                    .hasMessageContaining("no transaction");
 
             for (int cents : List.of(5, 5, 7)) {
                 log.stream(name).append("""
@@ -178,11 +178,32 @@ class InboxListenersTest {
                             assertThat(application.audited).map(Billed::cents).containsExactly(0L, 5L, 7L));
             patiently().untilAsserted(() -> assertThat(application.traces).containsExactly(TRACE, TRACE));
 
+            assertThat(context.getBean(MeterRegistry.class)
+                            .get("replicatedlog.listener.duplicates")
+                            .tag("name", name)
+                            .functionCounter()
+                            .count())
+                    .isEqualTo(1);
+            assertPausesTheInjectedInbox(context, log);
+
             log.erase(name, "request").toCompletableFuture().join();
             patiently()
                     .untilAsserted(() -> assertThat(sql.queryForList("SELECT cents FROM bills ORDER BY id", Long.class))
                             .containsExactly(5L, 7L, -1L));
         }
+    }
+
+    /** A cached test context is stopped and started in this way. */
+    private void assertPausesTheInjectedInbox(ConfigurableApplicationContext context, LogClient log) {
+        Lifecycle listeners = context.getBean("replicatedLogLifecycle", Lifecycle.class);
+        listeners.stop();
+        assertThat(new Consumers(log).list())
+                .filteredOn(consumer -> consumer.name().equals(name + "-audit"))
+                .singleElement()
+                .matches(consumer -> consumer.owner().isEmpty());
+        listeners.start();
+        log.events(Billed.class).append(name + "-later", new Billed(8));
+        patiently().until(() -> context.getBean(Application.class).audited.contains(new Billed(8)));
     }
 
     private ConfigurableApplicationContext start(Class<?> storage) {

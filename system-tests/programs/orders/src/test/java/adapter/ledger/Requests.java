@@ -5,7 +5,6 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.transaction.Transactional;
 import jakarta.ws.rs.ApplicationPath;
-import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -23,11 +22,7 @@ public class Requests {
     @PUT
     @Transactional
     public String inTransaction(@PathParam("fault") String fault) {
-        return withoutTransaction(fault);
-    }
 
-    @POST
-    public String withoutTransaction(@PathParam("fault") String fault) {
         try {
             outbox.append("asked", new Ledger.Asked(fault));
             return "written";

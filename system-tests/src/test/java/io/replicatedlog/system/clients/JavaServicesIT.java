@@ -287,8 +287,7 @@ class JavaServicesIT {
         awaitEvents(3 * placed.size() + BATCH);
         patiently()
                 .untilAsserted(() -> assertThat(billing.db.one("SELECT unsent, lost FROM outbox_status"))
-                        .isEqualTo("0|" + BATCH));
-        billing.db.sql("DELETE FROM outbox_lost");
+                        .isEqualTo("0|0"));
     }
 
     /** Holds only until a restore, after which each outbox resends on its own. */

@@ -11,6 +11,7 @@ import io.replicatedlog.system.fixture.Postgres;
 import io.replicatedlog.system.fixture.Postgres.Db;
 import io.replicatedlog.system.fixture.Program;
 import io.replicatedlog.system.fixture.SharedCluster;
+import io.replicatedlog.system.fixture.SpringClassPath;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -26,23 +27,12 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A Spring Boot service that was compiled against a release runs with the present libraries, without being compiled again. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
-
-    private static final String STARTER = "clients/spring/target/replicated-log-spring-boot-starter.jar";
-    private static final List<String> PRESENT = List.of(
-            STARTER,
-            "clients/java/target/replicated-log-client.jar",
-            "clients/postgres/target/replicated-log-postgres.jar",
-            "common/target/replicated-log-common.jar");
-
-    @TempDir
-    private static Path folder;
 
     static Stream<Release> releases() {
         return Release.WITH_FRAMEWORKS.andLaterOnNodes();
@@ -82,7 +72,7 @@ class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
         }
         try (URLClassLoader loader =
                         new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
-                JarFile starter = new JarFile(STARTER)) {
+                JarFile starter = new JarFile(SpringClassPath.STARTER)) {
             ReleasedList.assertStillThereSince(
                     Release.WITH_FRAMEWORKS,
                     "spring-api.txt",
@@ -100,25 +90,9 @@ class ReleasedServiceIT extends SharedCluster.HealedBeforeEach {
         }
     }
 
-    private static List<String> classPath(Release release) throws IOException {
-        List<String> jars = new ArrayList<>(PRESENT);
+    private static List<String> classPath(Release release) {
+        List<String> jars = SpringClassPath.of(release, "");
         jars.add(release.file("service/tickets.jar").toString());
-        jars.addAll(ownLibraries(release));
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(jar -> jar.matches(".*/(jakarta\\.json-api|parsson)-[^/]*\\.jar"))
-                .forEach(jars::add);
         return jars;
-    }
-
-    /** Spring, Jackson and the JDBC driver stay at the versions that the service was built with. */
-    private static List<String> ownLibraries(Release release) throws IOException {
-        Path list = folder.resolve(release + ".class-path");
-        if (!Files.exists(list)) {
-            new Program("mvn", "-B", "-q", Program.dependencyPlugin("build-classpath"), "-Dmdep.outputFile=" + list)
-                    .with("MAVEN_OPTS", "-XX:TieredStopAtLevel=1")
-                    .in(release.file("service"))
-                    .output();
-        }
-        return List.of(Files.readString(list).strip().split(File.pathSeparator));
     }
 }

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The inbox and the typed outbox with plain JDBC. {@code JavaServicesIT} adds the frameworks, and kills real processes. */
+/** The inbox and the typed outbox with plain JDBC. {@link MessagingContract} has the rules that depend on an adapter, and {@code JavaServicesIT} kills real processes. */
 class InboxIT extends BesideDatabase {
 
     private static final String TRACE = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
@@ -106,6 +106,9 @@ class InboxIT extends BesideDatabase {
             assertThat(DatabaseCommands.orders(log))
                     .as("with the events that billing wrote twice")
                     .hasSizeGreaterThanOrEqualTo(700);
+            assertThat(db.sql("TABLE outbox_lost"))
+                    .as("rows that the handler has written again")
+                    .isEmpty();
         }
     }
 
@@ -265,7 +268,8 @@ class InboxIT extends BesideDatabase {
         });
 
         for (String command : List.of("inbox --table seen --print-schema", "outbox --table sent --print-schema")) {
-            soon().untilAsserted(() -> assertThat(consumer.failure().orElse("")).contains("replicated-log " + command));
+            soon().untilAsserted(() -> assertThat(consumer.failure().orElse(""))
+                    .contains("replicated-log " + command, ".table=SCHEMA.TABLE"));
             db.sql(new EmbeddedCommand(command.split(" ")).output());
         }
 
@@ -384,6 +388,19 @@ class InboxIT extends BesideDatabase {
         db.sql(recipes.get(1).replace("5120", "" + again));
         post(log, "consumers/billing/rewind", "{'to':" + again + "}");
         awaitEffects("{\"n\":1}", "b", "b");
+    }
+
+    @Test
+    void shouldRecogniseEntriesFromBeforeItHadAnIdField() {
+        LogConsumer before = consume(QUICK);
+        awaitPosition("billing", append("{\"n\":1}"));
+        before.close();
+        post(log, "consumers/billing/rewind", "{'to':'start'}");
+        append("{\"n\":2}");
+
+        billing.inbox.idField("n").consume("billing", "order-*", QUICK, entry -> billing.save(entry.message()));
+
+        awaitEffects("{\"n\":1}", "{\"n\":2}");
     }
 
     private LogConsumer consume(ConsumerOptions options) {

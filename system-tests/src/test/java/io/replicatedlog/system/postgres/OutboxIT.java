@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.replicatedlog.system.fixture.Postgres;
+import jakarta.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -307,5 +308,22 @@ class OutboxIT extends BesideDatabase {
         db.sql("ALTER TABLE \"order\".user DISABLE TRIGGER number_at_commit");
         assertThat(embedded(commands.outbox(db.url(), "--table order.user")).output(1))
                 .contains("number_at_commit");
+    }
+
+    /** A listener with an inbox would otherwise delete its copy of an event that is still to be resent. */
+    @Test
+    void shouldSendItsBacklogBeforeItErases() {
+        relay("");
+        db.sql(
+                "SELECT outbox_erase('order-1'); INSERT INTO outbox (stream, message) SELECT 'order-1', n FROM generate_series(1, 9000) n");
+
+        relay("");
+
+        JsonObject erasure = log.get("/api/v1/entries?prefix=log:erasures&level=linearizable")
+                .json()
+                .getJsonArray("entries")
+                .getJsonObject(0);
+        assertThat(erasure.getInt("offset"))
+                .isGreaterThan(Integer.parseInt(db.one("SELECT max(log_offset) FROM outbox")));
     }
 }

@@ -1,0 +1,50 @@
+package contract;
+
+import io.replicatedlog.client.LogClient;
+import io.replicatedlog.postgres.messaging.Inbox;
+import io.replicatedlog.postgres.messaging.Outbox;
+import java.sql.SQLException;
+
+/** What differs between the frameworks. Each one implements it as its users would. */
+public interface Adapter {
+    LogClient log();
+
+    Inbox inbox();
+
+    Outbox<Event> outbox();
+
+    Outbox<Event.Invoiced> renamedOutbox();
+
+    /** Runs work in a transaction of its own, also inside a handler. */
+    void inNewTransaction(Runnable work) throws Exception;
+
+    /** Appends in a transaction of its own. */
+    default void appendSeparately(String stream, Event event) throws Exception {
+        inNewTransaction(() -> outbox().append(stream, event));
+    }
+
+    Storage storage();
+
+    String health() throws Exception;
+
+    /** Runs the work once for each way in which the framework calls back after a commit. */
+    default void afterCommit(Runnable work) throws Exception {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Starts a handler whose method has {@code REQUIRES_NEW}. */
+    default void consumeInNewTransaction(String name, String streams) {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Writes in the current transaction. */
+    @FunctionalInterface
+    interface Storage {
+        void update(String sql) throws SQLException;
+
+        /** Adds 1 to the row of {@code counter}. */
+        default void count() throws SQLException {
+            update("UPDATE counter SET total = total + 1");
+        }
+    }
+}
