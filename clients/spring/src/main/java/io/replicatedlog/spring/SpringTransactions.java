@@ -20,6 +20,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ReflectionUtils;
 
@@ -132,6 +133,27 @@ final class SpringTransactions implements Transactions {
         throw new IllegalStateException(
                 "This thread has no transaction on the outbox's DataSource. Make the call in a @Transactional method with"
                         + " that DataSource's transaction manager, or in a @LogListener with inbox = true");
+    }
+
+    @Override
+    public void checkBeforeCommit() {
+        TransactionSynchronizationManager.registerSynchronization(new CommitCheck(pool));
+    }
+
+    /** Spring keeps one of equal callbacks. Being unordered, it follows those that were registered before. */
+    private record CommitCheck(DataSource pool) implements TransactionSynchronization {
+        @Override
+        public void beforeCommit(boolean isReadOnly) {
+            Connection connection = DataSourceUtils.getConnection(pool);
+            try {
+                Transactions.requireNotAborted(connection);
+            } catch (SQLException e) {
+                throw new UnexpectedRollbackException(
+                        "The transaction cannot commit its events. Let SQL errors propagate, or use a savepoint", e);
+            } finally {
+                DataSourceUtils.releaseConnection(connection, pool);
+            }
+        }
     }
 
     /** A bound connection proves nothing: JdbcTemplate also binds one during a transaction on another database. */

@@ -9,6 +9,8 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.event.TransactionPhase;
+import jakarta.enterprise.inject.Instance;
+import jakarta.enterprise.inject.spi.CDI;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.PersistenceContext;
@@ -18,6 +20,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import javax.naming.InitialContext;
+import javax.naming.NamingException;
+import javax.sql.DataSource;
 
 /** A service on Quarkus or Open Liberty. */
 @ApplicationScoped
@@ -40,10 +48,15 @@ public class CdiAdapter implements Adapter {
     @Inject
     jakarta.enterprise.event.Event<Committed> commits;
 
+    @Inject
+    jakarta.enterprise.event.Event<Committing> completions;
+
     @PersistenceContext
     EntityManager entities;
 
     public record Committed(Runnable then) {}
+
+    public record Committing(Runnable first) {}
 
     @ApplicationScoped
     public static class Methods {
@@ -55,6 +68,10 @@ public class CdiAdapter implements Adapter {
         @Transactional(TxType.REQUIRES_NEW)
         public void bill(DeliveredEvent<Event.Paid> event) {
             throw new UnsupportedOperationException();
+        }
+
+        void on(@Observes(during = TransactionPhase.BEFORE_COMPLETION) Committing event) {
+            event.first().run();
         }
 
         void on(@Observes(during = TransactionPhase.AFTER_SUCCESS) Committed event) {
@@ -97,6 +114,30 @@ public class CdiAdapter implements Adapter {
             inNewTransaction(work);
             work.run();
         })));
+    }
+
+    @Override
+    public void beforeCommit(Runnable work) {
+        completions.fire(new Committing(work));
+    }
+
+    @Override
+    public void swallowSqlError() {
+        try (Connection connection = pool().getConnection();
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT 1 / 0");
+        } catch (SQLException e) {
+            // The mistake under test.
+        }
+    }
+
+    private static DataSource pool() {
+        Instance<DataSource> bean = CDI.current().select(DataSource.class);
+        try {
+            return bean.isResolvable() ? bean.get() : InitialContext.doLookup("java:comp/DefaultDataSource");
+        } catch (NamingException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @Override

@@ -25,11 +25,19 @@ public interface Adapter {
 
     Storage storage();
 
+    /** Runs a failing statement in the current transaction, and hides the failure from the framework. */
+    void swallowSqlError();
+
     String health() throws Exception;
 
     /** Runs the work once for each way in which the framework calls back after a commit. */
     default void afterCommit(Runnable work) throws Exception {
         throw new UnsupportedOperationException();
+    }
+
+    /** Runs the work just before the current transaction commits. */
+    default void beforeCommit(Runnable work) {
+        work.run();
     }
 
     /** Starts a handler whose method has {@code REQUIRES_NEW}. */

@@ -48,6 +48,10 @@ record Handlers(Adapter adapter, String name) {
         if ("slow".equals(order)) {
             TimeUnit.SECONDS.sleep(2);
         }
+        if ("swallows".equals(order)) {
+            adapter.beforeCommit(adapter::swallowSqlError);
+            return;
+        }
         if ("renamed".equals(kind)) {
             adapter.renamedOutbox().append(next, new Event.Invoiced(order));
         } else {

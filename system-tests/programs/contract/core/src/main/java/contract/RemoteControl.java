@@ -12,8 +12,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Runs the commands of {@code MessagingContract}, one for each connection. The response is "ok", a result, or the exception. */
+/** Runs the commands of {@code MessagingContract}, one for each connection. The response is "ok", a result, or the exception with its causes. */
 public final class RemoteControl implements Runnable {
 
     /** The key of a data source that routes by thread. */
@@ -57,7 +60,9 @@ public final class RemoteControl implements Runnable {
                 }
             };
         } catch (Exception e) {
-            return e.toString();
+            return Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .map(cause -> cause.toString().replace('\n', ' '))
+                    .collect(Collectors.joining("; "));
         } finally {
             TENANT.remove();
         }
@@ -85,6 +90,12 @@ public final class RemoteControl implements Runnable {
             case "count" -> adapter.appendSeparately(stream, new Event.Counted(Long.parseLong(more.get(0))));
             case "surrogate" ->
                 adapter.appendSeparately(stream, new Event.Billed(Character.toString(Character.MIN_SURROGATE)));
+            case "swallow" ->
+                adapter.inNewTransaction(() -> {
+                    adapter.outbox().append(stream, new Event.Billed("swallowed"));
+                    adapter.swallowSqlError();
+                });
+            case "before-commit" -> adapter.inNewTransaction(() -> adapter.beforeCommit(() -> respond("join", name)));
             case "join" -> adapter.outbox().append(stream, new Event.Billed("joined"));
             case "erase" -> adapter.inNewTransaction(() -> adapter.outbox().erase(stream, "a request"));
             default -> throw new IllegalArgumentException(command);

@@ -10,6 +10,7 @@ import io.replicatedlog.postgres.messaging.JdbcTransactions;
 import io.replicatedlog.postgres.messaging.MessagingSettings;
 import io.replicatedlog.postgres.messaging.Outbox;
 import io.replicatedlog.postgres.messaging.Tracing;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Locale;
@@ -68,6 +69,15 @@ record JdbcAdapter(LogClient log, ServiceSettings settings, JdbcTransactions tra
                 statement.execute(sql);
             }
         };
+    }
+
+    @Override
+    public void swallowSqlError() {
+        try {
+            storage().update("SELECT 1 / 0");
+        } catch (SQLException e) {
+            // The mistake under test.
+        }
     }
 
     @Override

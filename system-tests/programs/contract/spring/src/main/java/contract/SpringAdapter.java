@@ -10,6 +10,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.stereotype.Component;
@@ -100,6 +101,25 @@ public record SpringAdapter(
             context.publishEvent(
                     new Committed(() -> context.getBean(Methods.class).joining(work)));
         });
+    }
+
+    @Override
+    public void beforeCommit(Runnable work) {
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void beforeCommit(boolean isReadOnly) {
+                work.run();
+            }
+        });
+    }
+
+    @Override
+    public void swallowSqlError() {
+        try {
+            context.getBean(JdbcTemplate.class).execute("SELECT 1 / 0");
+        } catch (DataAccessException e) {
+            // The mistake under test.
+        }
     }
 
     @Override

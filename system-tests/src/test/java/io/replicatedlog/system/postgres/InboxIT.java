@@ -234,10 +234,69 @@ class InboxIT extends BesideDatabase {
         assertThat(state("billing").getBoolean("mayHaveLost")).isFalse();
 
         db.restore(backup);
-        consume(QUICK);
+        LogConsumer restored = consume(QUICK);
 
         awaitEffects("a", "b");
         soon().until(() -> state("billing").getBoolean("mayHaveLost"));
+        soon().until(() -> restored.failure().orElse("").contains("consumers dismiss billing"));
+        post(log, "consumers/billing/dismiss", "{}");
+        soon().until(() -> restored.failure().isEmpty());
+    }
+
+    @Test
+    void shouldReportWhatWasErasedSinceTheBackupUntilARestart() {
+        LogConsumer consumer = consume(QUICK);
+        awaitPosition("billing", append("a"));
+        Path backup = db.dump();
+        long erased = append("erased");
+        awaitPosition("billing", append("b"));
+        post(log, "erase", "{'offset':" + erased + "}");
+
+        db.restore(backup);
+
+        awaitEffects("a", "b");
+        soon().until(() -> consumer.failure().orElse("").contains("erased entries, from offset " + erased + " on"));
+        consumer.close();
+        LogConsumer restarted = consume(QUICK);
+        awaitPosition("billing", append("c"));
+        assertThat(restarted.failure()).isEmpty();
+    }
+
+    @Test
+    void shouldReportWhatItSkipsByBeginningAtTheEndOfARestoredLog() {
+        String handled = "{\"eventId\":1}";
+        String waiting = "{\"eventId\":2}";
+        LogConsumer before = consume(QUICK);
+        awaitPosition("billing", append(handled));
+        before.close();
+        assertThat(log.post("/api/test/clean", "").status()).isEqualTo(200);
+        long resent = append(handled);
+        append(waiting);
+
+        LogConsumer consumer = consume(QUICK.fromEnd());
+
+        soon().until(() -> consumer.failure().orElse("").endsWith("rewind billing --to " + resent));
+        post(log, "consumers/billing/rewind", "{'to':" + resent + "}");
+        awaitEffects(handled, waiting);
+        assertThat(consumer.failure()).isEmpty();
+    }
+
+    @Test
+    void shouldWaitIfItsHandledEventsAreInAnotherTable() {
+        LogConsumer before = consume(QUICK);
+        awaitPosition("billing", append("a"));
+        before.close();
+
+        LogConsumer moved = billing.inbox
+                .table("seen")
+                .creatingTables()
+                .consume("billing", "order-*", QUICK, entry -> billing.save(entry.message()));
+        append("b");
+
+        soon().until(() -> moved.failure().orElse("").contains("in another inbox, inbox. Use that one"));
+        moved.close();
+        consume(QUICK);
+        awaitEffects("a", "b");
     }
 
     @Test
@@ -391,16 +450,21 @@ class InboxIT extends BesideDatabase {
     }
 
     @Test
-    void shouldRecogniseEntriesFromBeforeItHadAnIdField() {
+    void shouldRecogniseEventsFromBeforeItHadAnIdField() {
+        String ofOutbox = "{\"n\":0,\"eventId\":\"01a0c0de-0000-8000-8000-000000000000\"}";
+        String first = "{\"n\":1,\"eventId\":\"concert\"}";
+        String second = "{\"n\":2,\"eventId\":\"concert\"}";
         LogConsumer before = consume(QUICK);
-        awaitPosition("billing", append("{\"n\":1}"));
+        append(ofOutbox);
+        awaitPosition("billing", append(first));
         before.close();
         post(log, "consumers/billing/rewind", "{'to':'start'}");
-        append("{\"n\":2}");
+        append(ofOutbox);
+        append(second);
 
         billing.inbox.idField("n").consume("billing", "order-*", QUICK, entry -> billing.save(entry.message()));
 
-        awaitEffects("{\"n\":1}", "{\"n\":2}");
+        awaitEffects(ofOutbox, first, second);
     }
 
     private LogConsumer consume(ConsumerOptions options) {

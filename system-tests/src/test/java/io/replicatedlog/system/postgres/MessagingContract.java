@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
+import org.opentest4j.TestAbortedException;
 
 /**
  * What every adapter of the inbox and the outbox must do: commit an effect once, or say that it has not. The table of effects has no
@@ -61,6 +62,7 @@ final class MessagingContract {
                         scenario("id", true, this::keepsOneIdUnderAnySpelling),
                         scenario("settings", true, this::appliesTheSettingsInEveryOverload),
                         scenario("invalid", true, this::rejectsEventsThatWouldBeDroppedOrChanged),
+                        scenario("swallowed", true, this::reportsACommitThatPostgresRollsBack),
                         scenario("timeout", true, this::countsATimeoutOfTheTransactionAsAnAttempt),
                         scenario("version", adapter.hasJpa(), this::retriesVersionConflictsWithoutAnAttempt),
                         scenario("revoked", true, this::worksWithoutTheRightToEndSessions),
@@ -83,6 +85,8 @@ final class MessagingContract {
             int printed = service.printed().length();
             try {
                 steps.execute();
+            } catch (TestAbortedException skipped) {
+                throw skipped;
             } catch (AssertionError | RuntimeException e) {
                 throw new AssertionError(
                         adapter + "-" + title + ": " + e.getMessage() + "\nHealth: " + service.ask("health") + "\n"
@@ -104,6 +108,8 @@ final class MessagingContract {
                 .allSatisfy(response -> assertThat(response).contains("BEFORE_COM", "REQUIRES_NEW"));
         assertThat(rows()).hasSize(1);
         assertThat(service.ask("join", name)).contains("no transaction", "@Transactional");
+        service.run("before-commit", name);
+        assertThat(rows()).hasSize(2);
     }
 
     private void derivesIdsOnlyInTheInboxsTransaction() {
@@ -186,6 +192,16 @@ final class MessagingContract {
         assertThat(service.ask("surrogate", name)).contains("unpaired surrogate");
         service.run("count", name, "1");
         assertThat(rows()).hasSize(1);
+    }
+
+    private void reportsACommitThatPostgresRollsBack() {
+        assertThat(service.ask("swallow", name)).contains("transaction is aborted");
+        assertThat(rows()).isEmpty();
+
+        pay("swallows", "good");
+        service.run("start", name, "billing");
+        awaitEffects(name, "good");
+        awaitDeadLetter("use a savepoint");
     }
 
     private void countsATimeoutOfTheTransactionAsAnAttempt() {

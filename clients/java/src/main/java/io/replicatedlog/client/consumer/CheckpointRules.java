@@ -31,9 +31,13 @@ final class CheckpointRules {
     private final Consumer<String> warnings;
 
     private final DatabaseConflict conflict;
+    private final ErasedWork erasedWork;
 
     /** {@code null} before the first takeover, and after the log was replaced. */
     private volatile Term term;
+
+    /** The report of entries that were passed after a restore of the log. The next claim, as after a rewind, ends it. */
+    private volatile Optional<String> passed = Optional.empty();
 
     /** The last position that needs no further checkpoint. */
     private Term.Position settled;
@@ -55,6 +59,7 @@ final class CheckpointRules {
             LongSupplier clockMs,
             Consumer<String> warnings) {
         this.conflict = new DatabaseConflict(clockMs);
+        this.erasedWork = new ErasedWork(log, assignment.streams(), warnings);
         this.assignment = assignment;
         this.hasErasures = hasErasures;
         this.self = self;
@@ -91,6 +96,15 @@ final class CheckpointRules {
 
     Optional<String> conflict() {
         return conflict.report();
+    }
+
+    Optional<String> passed() {
+        return passed;
+    }
+
+    /** Stays empty for a handler that receives erasures, because it decides itself what outlasts them. */
+    ErasedWork erasedWork() {
+        return erasedWork;
     }
 
     /** Stores the checkpoint that is due, or looks for a restore. Must also run while the consumer is idle, and on a standby. */
@@ -137,6 +151,9 @@ final class CheckpointRules {
             return;
         }
         FeedEvent.Entry newest = history.newest().orElseThrow();
+        if (stored.isEmpty() && history.isBehind(position.get())) {
+            requireNoOtherTable();
+        }
         boolean isOwn = isOwn(newest, current);
         if (!isOwn && !last.contains(newest)) {
             return;
@@ -148,6 +165,15 @@ final class CheckpointRules {
         } else {
             compared = seen;
         }
+    }
+
+    /** A new, empty table looks like a restored one, although the database still has all effects. */
+    private void requireNoOtherTable() {
+        store.otherTable().ifPresent(table -> {
+            throw new HandlerUnavailableException("its handled events are in another inbox, " + table
+                    + ". Use that one, or rename both of its tables. To handle all events again, run: replicated-log consumers delete "
+                    + assignment.name());
+        });
     }
 
     /** After a lost claim, entries that the term has acknowledged may be missing, even beyond the newest position. */
@@ -198,11 +224,20 @@ final class CheckpointRules {
     /** Fences the predecessor before it looks for lost entries. The old checkpoint stays until then, because it reveals a restored log. */
     private void claim(Term current, Optional<String> stored, PositionHistory history) {
         Checkpoint first = history.newCheckpoint();
+        passed = history.passedByNewStart()
+                .map(entry -> "began at the end of a restored log, so it has skipped the entries from offset "
+                        + entry.offset()
+                        + " on. Unless they are older than the consumer, run: replicated-log consumers rewind "
+                        + assignment.name() + " --to " + entry.offset());
+        passed.ifPresent(warnings);
         store.claim(stored, stored.orElseGet(first::toJson)).ifPresent(claim -> {
             requireKnownEntries(history, claim);
             claim.store(first.toJson());
             if (!claim.isLost()) {
                 current.hold(claim, first);
+                if (!hasErasures) {
+                    erasedWork.add(history.newlyRedone());
+                }
             }
         });
     }

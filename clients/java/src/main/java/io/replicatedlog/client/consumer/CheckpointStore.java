@@ -35,6 +35,11 @@ public interface CheckpointStore {
         return "";
     }
 
+    /** Returns another table of the same database in which this consumer has a checkpoint, as after a changed setting. */
+    default Optional<String> otherTable() {
+        return Optional.empty();
+    }
+
     /** Returns how many duplicates this instance has dropped. Does not block. Any thread may call this method. */
     default long duplicates() {
         return 0;

@@ -964,6 +964,11 @@ final class ConsumerRules {
         return Optional.ofNullable(why).map(warnings::withName);
     }
 
+    /** Returns the offset below which the newest position reports a loss; 0 for none. */
+    long lostBelow() {
+        return stored == null ? 0 : stored.setbacks().lostBelow();
+    }
+
     /** Returns the number of failed entries in the newest position. */
     long failedEntries() {
         return stored == null ? 0 : stored.setbacks().failed();

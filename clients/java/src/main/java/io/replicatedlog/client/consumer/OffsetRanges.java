@@ -77,6 +77,11 @@ final class OffsetRanges {
         return ranges.isEmpty() ? Long.MAX_VALUE : ranges.firstKey();
     }
 
+    /** Returns the offset after the highest one, or 0 for an empty set. */
+    long end() {
+        return ranges.isEmpty() ? 0 : ranges.lastEntry().getValue();
+    }
+
     /** Returns the lowest offset from this one on that the set lacks. */
     long firstOutside(long offset) {
         return contains(offset) ? ranges.floorEntry(offset).getValue() : offset;

@@ -67,6 +67,9 @@ final class PositionHistory {
     /** The end of the positions that a restored log shares with the checkpoint's history. */
     private long sharedEnd;
 
+    /** Where the consumer began anew, if a restored log has none of its older positions; else 0. */
+    private long newStart;
+
     /** Reads the positions up to the newest one. */
     PositionHistory(PositionLog log, Assignment assignment, Optional<Checkpoint> checkpoint) {
         this.log = log;
@@ -156,6 +159,7 @@ final class PositionHistory {
                 missing = missingInOlderLog(position, entry.offset());
                 sharedEnd = entry.offset() + 1;
             } else {
+                newStart = isReplaced && cursor == 0 && gapEnd == 0 ? position.next() : newStart;
                 addStep(position, entry.offset(), markIn(json));
             }
             if (!continues(position)) {
@@ -304,6 +308,27 @@ final class PositionHistory {
             redone.pollFirstEntry();
         }
         return new Checkpoint(newest.message(), newest.offset() + 1, EntryMark.of(newest), skipped, redone);
+    }
+
+    /** Returns the first entry that a restored log has received since, and that the consumer has passed by beginning at the end again. */
+    Optional<FeedEvent.Entry> passedByNewStart() {
+        if (newStart <= last.start()) {
+            return Optional.empty();
+        }
+        long restoredEnd = log.offsetAt(checkpoint.orElseThrow().anchor().timestamp() + 1);
+        return log.read(assignment.streams(), Math.min(Math.max(restoredEnd, last.start()), newStart), newStart)
+                .findFirst();
+    }
+
+    /** Returns the entries that the catch-ups since the checkpoint are to handle again. */
+    OffsetRanges newlyRedone() {
+        OffsetRanges entries = new OffsetRanges();
+        redone.forEach((offset, due) -> {
+            if (checkpoint.filter(own -> own.redone().containsKey(offset)).isEmpty()) {
+                entries.addAll(due);
+            }
+        });
+        return entries;
     }
 
     Optional<CatchUp> latestCatchUp() {

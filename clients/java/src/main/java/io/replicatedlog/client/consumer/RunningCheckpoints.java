@@ -116,6 +116,7 @@ final class RunningCheckpoints {
     private void reconcile() {
         try {
             rules.reconcile(isActive.getAsBoolean());
+            rules.erasedWork().search();
             problem = Optional.empty();
         } catch (RuntimeException | Error e) { // the executor would silently cancel the periodic check
             String why = HandlerUnavailableException.reasonIn(e)
@@ -131,9 +132,16 @@ final class RunningCheckpoints {
         LOG.logp(java.util.logging.Level.WARNING, LOG.getName(), null, "Consumer " + name + " " + text);
     }
 
-    Optional<String> failure() {
-        return problem.map(why -> "Consumer " + name + " waits: " + why)
-                .or(() -> rules.conflict().map(text -> "Consumer " + name + " " + text));
+    /** @param lostBelow the position's record of a trim that may have removed unhandled entries; 0 for none */
+    Optional<String> failure(long lostBelow) {
+        return problem.map(why -> "waits: " + why)
+                .or(rules::conflict)
+                .or(rules::passed)
+                .or(rules.erasedWork()::report)
+                .or(() -> Optional.of("may lack the effects of trimmed entries below offset " + lostBelow
+                                + ". Read them from a backup, then run: replicated-log consumers dismiss " + name)
+                        .filter(any -> lostBelow > 0))
+                .map(text -> "Consumer " + name + " " + text);
     }
 
     void stop() {

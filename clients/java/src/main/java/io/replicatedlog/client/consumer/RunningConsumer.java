@@ -390,7 +390,7 @@ final class RunningConsumer implements LogConsumer {
                 .or(() -> Optional.ofNullable(positions)
                         .flatMap(Follower::failure)
                         .map(why -> "Consumer " + assignment.name() + " cannot follow the log: " + why))
-                .or(() -> checkpoints.flatMap(RunningCheckpoints::failure));
+                .or(() -> checkpoints.flatMap(running -> running.failure(locked(rules::lostBelow))));
     }
 
     String name() {

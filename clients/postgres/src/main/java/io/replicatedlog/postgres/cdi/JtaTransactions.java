@@ -3,6 +3,7 @@ package io.replicatedlog.postgres.cdi;
 import io.replicatedlog.client.cdi.ApplicationBeans;
 import io.replicatedlog.postgres.messaging.Transactions;
 import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import jakarta.transaction.Transactional;
@@ -125,6 +126,39 @@ final class JtaTransactions implements Transactions {
                 registry.setRollbackOnly();
             }
             throw e;
+        }
+    }
+
+    @Override
+    public void checkBeforeCommit() {
+        if (registry.getResource(this) == null) {
+            registry.putResource(this, Boolean.TRUE);
+            CommitCheck check = new CommitCheck();
+            try {
+                registry.registerInterposedSynchronization(check);
+            } catch (IllegalStateException commitHasBegun) { // Quarkus takes no callback during Hibernate's last flush
+                check.beforeCompletion();
+            }
+        }
+    }
+
+    private final class CommitCheck implements Synchronization {
+        @Override
+        public void beforeCompletion() {
+            if (registry.getTransactionStatus() == Status.STATUS_ACTIVE) {
+                try (Connection connection = pool.getConnection()) {
+                    Transactions.requireNotAborted(connection);
+                } catch (SQLException e) {
+                    throw new IllegalStateException(
+                            "The transaction cannot commit its events. Let SQL errors propagate, or use a savepoint",
+                            e);
+                }
+            }
+        }
+
+        @Override
+        public void afterCompletion(int status) {
+            // The check has nothing to release.
         }
     }
 

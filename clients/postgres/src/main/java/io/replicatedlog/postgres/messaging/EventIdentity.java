@@ -2,6 +2,7 @@ package io.replicatedlog.postgres.messaging;
 
 import io.replicatedlog.client.consumer.CheckpointStore.EntryMark;
 import io.replicatedlog.client.consumer.Delivery;
+import jakarta.json.JsonStructure;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -30,6 +31,15 @@ record EventIdentity(List<String> idFields) {
                 .flatMap(field -> EventFields.valueIn(message, field).stream())
                 .findFirst()
                 .map(id -> EventKeys.ofId(stream, id));
+    }
+
+    /** Returns whether an id field has an object or an array, as a mapper writes for a wrapper type. */
+    boolean hasUnusableId(String message) {
+        return idFields.stream()
+                .filter(message::contains)
+                .anyMatch(field -> EventFields.parse(message)
+                        .filter(json -> json.get(field) instanceof JsonStructure)
+                        .isPresent());
     }
 
     /** Returns the keys that the event had if its producer wrote it before renaming its type. */

@@ -30,6 +30,11 @@ final class EventKeys {
         return withPrefix(prefixOf(TIME_ORDERED.matcher(id).matches() ? UUID.fromString(id) : hash), hash);
     }
 
+    /** Returns whether an id has the form of those that the outbox makes. */
+    static boolean isOfOutbox(String id) {
+        return TIME_ORDERED.matcher(id).matches() && UUID.fromString(id).version() == 8;
+    }
+
     static UUID ofEntry(long offset, long timestamp) {
         return withPrefix(timestamp, hash("entry " + offset));
     }

@@ -228,6 +228,12 @@ final class InboxTable implements CheckpointStore {
         return rows(connection, "event_key = ?", key).stream().findFirst();
     }
 
+    /** Sees only what is committed. */
+    boolean contains(UUID key) {
+        return first("SELECT FROM ${table} WHERE consumer = ? AND event_key = ?", row -> true, consumer, key)
+                .isPresent();
+    }
+
     Optional<Row> withoutIdAt(Connection connection, long offset) throws SQLException {
         return rows(connection, "without_id AND log_offset = ?", offset).stream()
                 .findFirst();
@@ -289,6 +295,26 @@ final class InboxTable implements CheckpointStore {
                                 + " || ' on the server that started at ' || to_char(pg_postmaster_start_time() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.MS UTC')",
                         row -> row.getString(1))
                 .orElseThrow();
+    }
+
+    @Override
+    public Optional<String> otherTable() {
+        String states = """
+                SELECT attrelid::regclass::text FROM pg_attribute JOIN pg_class c ON c.oid = attrelid
+                WHERE attname IN ('consumer', 'checkpoint', 'claim', 'lock_key') AND relkind = 'r' AND c.oid <> '${table_state}'::regclass
+                AND has_schema_privilege(relnamespace, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
+                GROUP BY attrelid HAVING count(*) = 4""";
+        try (Database database = new Database(transactions.dataSource())) {
+            for (String state : database.queryByIndex(schema.sql(states), row -> row.getString(1))) {
+                if (!database.queryByIndex("SELECT FROM " + state + " WHERE consumer = ?", row -> true, consumer)
+                        .isEmpty()) {
+                    return Optional.of(state.replaceFirst("_state(\"?)$", "$1"));
+                }
+            }
+            return Optional.empty();
+        } catch (SQLException e) {
+            throw unavailable(e);
+        }
     }
 
     /** Returns a setting that ends a transaction of this length, unless the server has restarted meanwhile. */

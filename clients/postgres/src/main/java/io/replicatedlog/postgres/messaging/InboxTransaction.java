@@ -8,7 +8,9 @@ import java.sql.SQLException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.logging.Logger;
 
 /** Records an event and runs its handler in one transaction, unless the event is a duplicate. Serves one consumer. Thread-safe. */
 final class InboxTransaction {
@@ -19,6 +21,7 @@ final class InboxTransaction {
     private final Transactions transactions;
     private final Tracing tracing;
     private final AttemptFailures failures;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     InboxTransaction(
             String consumer, InboxTable table, EventIdentity identity, Transactions transactions, Tracing tracing) {
@@ -32,10 +35,22 @@ final class InboxTransaction {
 
     void handle(Delivery entry, Transactions.Work handler) throws Exception {
         Row row = identity.rowOf(entry);
+        if (row.isWithoutId()) {
+            warnOfUnusableId(entry);
+        }
         HandlerScope scope = new HandlerScope(consumer, row.key(), entry, transactions);
         // The scope includes the commit, because a framework's callbacks may write events just before it.
         tracing.inSpan(
                 consumer, entry, any -> scope.run(() -> handleOnce((ClaimedDelivery) entry, row, scope, handler)));
+    }
+
+    private void warnOfUnusableId(Delivery entry) {
+        if (!hasWarned.get() && identity.hasUnusableId(entry.message()) && !hasWarned.getAndSet(true)) {
+            Logger.getLogger(Inbox.class.getName())
+                    .warning(
+                            "Consumer " + consumer + " cannot recognise duplicates of entry " + entry.offset()
+                                    + ", because its id is neither a text nor a number. Change the producer, or set the consumer's id-field");
+        }
     }
 
     private void handleOnce(ClaimedDelivery entry, Row row, HandlerScope scope, Transactions.Work handler)
@@ -47,12 +62,12 @@ final class InboxTransaction {
                 earlier.set(transactions.join(connection -> record(connection, entry, row, scope)));
                 if (earlier.get().isEmpty()) {
                     handler.run();
-                    if (table.hasLostWork()) {
-                        requireOpen(row);
-                    }
                     entry.claim().committing(row.key());
                 }
             });
+            if (earlier.get().isEmpty() && table.hasLostWork()) {
+                requireCommitted(row);
+            }
         } catch (Exception e) {
             throw scope.isRecorded() ? attempt.inHandler(e) : attempt.beforeHandler(e);
         } finally {
@@ -93,34 +108,28 @@ final class InboxTransaction {
             // The dead letter of a trimmed entry is retried from a copy, which has another timestamp.
             return table.withoutIdAt(connection, entry.offset());
         }
-        // This very entry may have been handled before the consumer got its id field.
+        // The event may have been handled before the consumer got its id field. Another producer's eventId may not be
+        // unique.
         UUID byDefault = EventIdentity.DEFAULT.equals(identity)
                 ? row.key()
                 : EventIdentity.DEFAULT.rowOf(entry).key();
         return byDefault.equals(row.key())
                 ? Optional.empty()
                 : table.find(connection, byDefault)
-                        .filter(found -> found.entry().equals(row.entry()));
+                        .filter(found -> found.entry().equals(row.entry())
+                                || EventFields.valueIn(entry.message(), EventFields.ID)
+                                        .filter(EventKeys::isOfOutbox)
+                                        .isPresent());
     }
 
     /**
      * PostgreSQL silently turns the commit of a failed transaction into a rollback. That looks like a restore, and would repeat forever.
-     * The check costs a round trip, so it begins after the first loss.
+     * The error may be in a callback of the commit, so the check follows it. It costs a round trip, so it begins after the first loss.
      */
-    private void requireOpen(Row row) throws SQLException {
-        String rule =
-                "The handler returned although its transaction was rolled back. Let SQL errors propagate, or use a savepoint";
-        try {
-            if (transactions
-                    .join(connection -> table.find(connection, row.key()))
-                    .isEmpty()) {
-                throw new IllegalStateException(rule);
-            }
-        } catch (SQLException e) {
-            if ("25P02".equals(e.getSQLState())) {
-                throw new IllegalStateException(rule, e);
-            }
-            throw e;
+    private void requireCommitted(Row row) {
+        if (!table.contains(row.key())) {
+            throw new IllegalStateException(
+                    "The handler returned although its transaction was rolled back. Let SQL errors propagate, or use a savepoint");
         }
     }
 }

@@ -4,7 +4,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Objects;
 import javax.sql.DataSource;
 
@@ -37,7 +36,7 @@ public final class JdbcTransactions implements Transactions {
                 current.set(guarded(connection));
                 work.run();
                 if (!HandlerScope.isRecordedIn(this)) { // the inbox notices a lost commit without this round trip
-                    requireNotAborted(connection);
+                    Transactions.requireNotAborted(connection);
                 }
                 connection.commit();
             } catch (Exception | Error e) {
@@ -72,13 +71,6 @@ public final class JdbcTransactions implements Transactions {
     @Override
     public <T> T join(Statements<T> statements) throws SQLException {
         return statements.run(connection());
-    }
-
-    /** After a failed statement that the work has caught, PostgreSQL would silently turn the commit into a rollback. */
-    private static void requireNotAborted(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            statement.execute("SELECT 1");
-        }
     }
 
     /** An early commit would record an event whose handler can still fail. */

@@ -101,6 +101,7 @@ public class Outbox<E> {
                 .ifPresent(span -> fields.put(EventFields.TRACE, span));
         if (scope.isEmpty() || !appendDerived(stream, outgoing, fields, scope.get())) {
             execute(INSERT, stream, text(outgoing.with(EventKeys.fresh(nowMs), List.of(), fields)), ANY_TRANSACTION);
+            transactions.checkBeforeCommit();
         }
     }
 
@@ -150,6 +151,7 @@ public class Outbox<E> {
                 "SELECT " + RelayCheck.TABLE_KEY + ", ${table_erase}(?, ?)",
                 Objects.requireNonNull(stream, "stream"),
                 text(Objects.requireNonNull(reason, "reason")));
+        transactions.checkBeforeCommit();
         HandlerScope.current().ifPresent(scope -> scope.noteErasure(stream));
     }
 

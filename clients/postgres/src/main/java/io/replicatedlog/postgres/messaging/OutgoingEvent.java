@@ -9,6 +9,7 @@ import jakarta.json.JsonBuilderFactory;
 import jakarta.json.JsonNumber;
 import jakarta.json.JsonObject;
 import jakarta.json.JsonString;
+import jakarta.json.JsonStructure;
 import jakarta.json.JsonValue;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -85,7 +86,7 @@ final class OutgoingEvent {
 
     /** Returns whether an inbox will find an id in the message. */
     boolean isIdentifiable() {
-        return takesId || hasId() && ID.equals(idName);
+        return takesId || hasId() && ID.equals(idName) && !(json.get(ID) instanceof JsonStructure);
     }
 
     /**
