@@ -30,6 +30,12 @@ class EventKeysTest {
 
     private static List<UUID> idsFor(UUID cause, String... streams) {
         HandlerScope scope = new HandlerScope("billing", cause, null, null);
-        return Stream.of(streams).map(stream -> scope.nextId(stream, "billed")).toList();
+        return Stream.of(streams)
+                .map(stream -> {
+                    UUID id = scope.nextId(stream, "billed");
+                    scope.noteEvent(stream, "billed");
+                    return id;
+                })
+                .toList();
     }
 }
