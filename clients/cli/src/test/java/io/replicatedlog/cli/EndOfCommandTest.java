@@ -234,7 +234,7 @@ class EndOfCommandTest {
                     "t --print-schema",
                     Work.OUTPUT,
                     false,
-                    "END \\$migration\\$;",
+                    "END \\$functions\\$;",
                     "after 0 lines",
                     "after 0 lines",
                     box -> {}),
