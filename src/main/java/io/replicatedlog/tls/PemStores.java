@@ -44,6 +44,9 @@ final class PemStores {
     private static final String AUTHORITIES = "TLS_AUTHORITIES_FILE";
     private static final String DIRECTORY = "CONVERTED_STORES";
 
+    /** The settings that name a PEM file. */
+    static final List<String> SOURCES = List.of(CERTIFICATE, KEY, AUTHORITIES);
+
     private static final String CHAIN_ALLOWED = "a PEM file with this node's certificate and its chain";
     private static final String KEY_ALLOWED = "a PEM file with the private key of " + CERTIFICATE;
     private static final String AUTHORITIES_ALLOWED = "a PEM file with the certificates of authorities";
@@ -103,18 +106,18 @@ final class PemStores {
     private Source source(String setting, String allowed) {
         Path file = Path.of(settings.get(setting).orElseThrow(() -> new ConfigurationException(setting, "", allowed)));
         try {
-            if (Files.size(file) > MAX_BYTES || !Files.isRegularFile(file)) {
-                throw new IOException("not a regular file of at most 8 MiB");
-            }
             // PEM is ASCII, so UTF-16 differs only by its zeros.
-            return new Source(
-                    setting,
-                    file,
-                    allowed,
-                    new Pem(Files.readString(file, ISO_8859_1).replace("\0", "")));
+            return new Source(setting, file, allowed, new Pem(new String(content(file), ISO_8859_1).replace("\0", "")));
         } catch (IOException e) {
             throw AccessFiles.unusable(setting, file, allowed, file, e);
         }
+    }
+
+    static byte[] content(Path file) throws IOException {
+        if (Files.size(file) > MAX_BYTES || !Files.isRegularFile(file)) {
+            throw new IOException("not a regular file of at most 8 MiB");
+        }
+        return Files.readAllBytes(file);
     }
 
     private void addKey(KeyStore store, String alias, Source chain, Source key) throws GeneralSecurityException {

@@ -1,5 +1,7 @@
 package io.replicatedlog.tls;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.replicatedlog.settings.AccessFiles;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.Settings;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.KeyStoreException;
+import java.security.MessageDigest;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -17,10 +20,15 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reads the server's key store and trust store. With a store that it cannot use, the server would run without its port. */
+/**
+ * Reads the server's key store and trust store. With a store that it cannot use, the server would run without its port. One thread at
+ * a time uses it.
+ */
 public final class TlsStores {
 
     private static final String KEYS = "TLS_KEY_STORE";
@@ -31,6 +39,11 @@ public final class TlsStores {
     private static final int HOST_NAME = 2;
 
     private final Settings settings;
+
+    private Ends lastEnds;
+
+    /** Of the files from which {@link #lastEnds} were read. */
+    private Optional<String> lastFingerprint = Optional.empty();
 
     public TlsStores(Settings settings) {
         this.settings = settings;
@@ -57,11 +70,38 @@ public final class TlsStores {
     public record Ends(Instant own, Instant earliest, List<String> hosts) {}
 
     /**
-     * Takes in renewed PEM files, and reads the key store.
+     * Takes in renewed PEM files, and reads the key store. Opening a store takes thousands of hashes of its password, so this happens
+     * only if a file has changed.
      *
      * @throws ConfigurationException if one of these files cannot be used
      */
     public Ends certificateEnds() {
+        Optional<String> fingerprint = fingerprint();
+        if (fingerprint.isEmpty() || !fingerprint.equals(lastFingerprint)) {
+            lastFingerprint = Optional.empty(); // a failure may have replaced one store
+            lastEnds = readEnds();
+            lastFingerprint = fingerprint;
+        }
+        return lastEnds;
+    }
+
+    /** A hash of the password and of all files. Empty if one cannot be read, which {@link #readEnds} then explains. */
+    private Optional<String> fingerprint() {
+        try {
+            MessageDigest all = MessageDigest.getInstance("SHA-256");
+            all.update(settings.get(PASSWORD).orElse("").getBytes(UTF_8));
+            List<Path> files = new ArrayList<>(List.of(file(KEYS, ""), file(TRUST, "")));
+            PemStores.SOURCES.forEach(name -> settings.get(name).map(Path::of).ifPresent(files::add));
+            for (Path file : files) {
+                all.update(MessageDigest.getInstance("SHA-256").digest(PemStores.content(file)));
+            }
+            return Optional.of(HexFormat.of().formatHex(all.digest()));
+        } catch (IOException | GeneralSecurityException | ConfigurationException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Ends readEnds() {
         if (settings.get(PemStores.CERTIFICATE).isPresent()) {
             new PemStores(settings, password()).update();
         }

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +33,14 @@ class PemStoresTest {
             issue() { openssl req -x509 -key "$2" -subj "/CN=$1" -CA ca.crt -CAkey ca.key; }
             """;
 
+    private static final Map<String, String> FILES = Map.of(
+            "TLS_CERTIFICATE_FILE", "tls.crt",
+            "TLS_KEY_FILE", "tls.key",
+            "TLS_AUTHORITIES_FILE", "ca.crt",
+            "TLS_KEY_STORE", "node.p12",
+            "TLS_TRUST_STORE", "trust.p12",
+            "CONVERTED_STORES", "");
+
     @TempDir
     private Path folder;
 
@@ -47,13 +56,8 @@ class PemStoresTest {
                 empty.store(out, PASSWORD);
             }
         }
-        Map<String, String> files = Map.of(
-                "TLS_CERTIFICATE_FILE", "tls.crt",
-                "TLS_KEY_FILE", "tls.key",
-                "TLS_AUTHORITIES_FILE", "ca.crt",
-                "CONVERTED_STORES", "");
         stores = new PemStores(
-                name -> Optional.of(folder.resolve(files.get(name)).toString()), PASSWORD);
+                name -> Optional.of(folder.resolve(FILES.get(name)).toString()), PASSWORD);
     }
 
     @ParameterizedTest
@@ -183,6 +187,29 @@ class PemStoresTest {
 
         assertThat(served()).containsExactly("CN=node");
         assertThat(store("trust.p12").size()).isOne();
+    }
+
+    @Test
+    void shouldOpenTheStoresAgainOnlyAfterAChangeOfAnyFile() throws Exception {
+        Map<String, String> settings = new HashMap<>(Map.of("TLS_KEY_STORE_PASSWORD", new String(PASSWORD)));
+        FILES.forEach((name, file) -> settings.put(name, folder.resolve(file).toString()));
+        TlsStores watched = new TlsStores(name -> Optional.ofNullable(settings.get(name)));
+        watched.certificateEnds(); // fills the stores
+        assertThat(watched.certificateEnds()).isSameAs(watched.certificateEnds());
+
+        for (String change : List.of("cat tls.crt >>ca.crt", "echo >>tls.key", ": >node.p12", ": >trust.p12")) {
+            watched.certificateEnds(); // sees what the last conversion has written
+            TlsStores.Ends before = watched.certificateEnds();
+            sh(change);
+            assertThat(watched.certificateEnds()).as(change).isEqualTo(before).isNotSameAs(before);
+        }
+        watched.certificateEnds();
+        sh("issue renewed tls.key >tls.crt");
+        assertThat(watched.certificateEnds().hosts()).containsExactly("renewed");
+
+        sh("ec >tls.key");
+        assertThatThrownBy(watched::certificateEnds).hasMessageContaining("does not match");
+        assertThatThrownBy(watched::certificateEnds).hasMessageContaining("does not match");
     }
 
     private List<String> served() throws Exception {
