@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.Gate;
 import io.replicatedlog.system.fixture.LibertyCluster;
+import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -39,8 +40,9 @@ class DevModeIT {
         if (!ONLY_TEST.isEmpty()) {
             command.add("-Dtest=" + ONLY_TEST);
         }
-        try (DevCheckout dev =
-                new DevCheckout(folder, Map.of("HTTP_PORT", Integer.toString(port)), command.toArray(String[]::new))) {
+        Map<String, String> settings =
+                Map.of("HTTP_PORT", Integer.toString(port), "JVM_ARGS", LibertyNode.QUICK_COMPILER);
+        try (DevCheckout dev = new DevCheckout(folder, settings, command.toArray(String[]::new))) {
             dev.awaitOutput(DevCheckout.READY);
             await().atMost(Duration.ofMinutes(1)).until(() -> "READ_WRITE".equals(node.mode()));
             assertListensOnlyOnLocalhost(port);

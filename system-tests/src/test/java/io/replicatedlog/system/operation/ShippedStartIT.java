@@ -55,7 +55,8 @@ class ShippedStartIT {
         node.kill();
         node.configure(Map.of(
                 "JVM_ARGS",
-                "-XX:FreqInlineSize=99 -XX:MaxHeapFreeRatio=20 -XX:-UseTransparentHugePages",
+                LibertyNode.QUICK_COMPILER
+                        + " -XX:FreqInlineSize=99 -XX:MaxHeapFreeRatio=20 -XX:-UseTransparentHugePages",
                 "ACCESS_LOG",
                 "true",
                 "REPLICATEDLOG_WARM_UP",
@@ -85,7 +86,7 @@ class ShippedStartIT {
             Files.write(jar.getPath("wlp/caches.zip"), caches);
         }
         node.useJar(damaged);
-        node.configure(Map.of("JVM_ARGS", "-XX:InitialHeapSize=400m"));
+        node.configure(Map.of("JVM_ARGS", LibertyNode.QUICK_COMPILER + " -XX:InitialHeapSize=400m"));
 
         assertStarts(0, false);
         assertThat(node.log()).contains("starts without its caches");
