@@ -164,11 +164,14 @@ class TrueAnswersIT {
         await().atMost(SOON)
                 .until(() -> primary.admin().secondaries().stream()
                         .anyMatch(seen -> "UNHEALTHY".equals(seen.get("health"))));
+        // One at a time: with a TLS handshake for each row at once, a busy secondary may not reach its primary in time.
         for (Member node : List.of(primary, others.get(1))) {
-            ask(node, urls)
-                    .forEach((row, answer) -> assertThat(outcome(row, answer))
-                            .as("%s at %s: %s", row, node.url(), answer.body())
-                            .isEqualTo(row.type() == null ? "200" : "urn:replicated-log:problem:" + row.type()));
+            for (Row row : TABLE) {
+                Answer answer = ask(node, row, urls).join();
+                assertThat(outcome(row, answer))
+                        .as("%s at %s: %s", row, node.url(), answer.body())
+                        .isEqualTo(row.type() == null ? "200" : "urn:replicated-log:problem:" + row.type());
+            }
         }
     }
 
@@ -181,7 +184,7 @@ class TrueAnswersIT {
         long start = primary.admin().cluster().getInt("start");
         Answer trim = primary.admin().post("/api/v1/trim", "{\"before\":" + (start + 1) + "}");
 
-        ask(primary, urls(primary, successor))
+        askAllAtOnce(primary, urls(primary, successor))
                 .forEach((row, answer) -> assertThat(problem(row, answer))
                         .as("%s: %s", row, answer.body())
                         .containsEntry("status", Json.createValue(503))
@@ -210,18 +213,16 @@ class TrueAnswersIT {
                 "https://localhost:" + LibertyCluster.freePort());
     }
 
-    private static Map<Row, Answer> ask(Member node, Map<String, String> urls) {
+    private static Map<Row, Answer> askAllAtOnce(Member node, Map<String, String> urls) {
         Map<Row, CompletableFuture<Answer>> asked = new LinkedHashMap<>();
-        for (Row row : TABLE) {
-            asked.put(
-                    row,
-                    send(
-                            node.admin(),
-                            new Row(row.type(), with(urls, row.route()), with(urls, row.body()), row.headers())));
-        }
+        TABLE.forEach(row -> asked.put(row, ask(node, row, urls)));
         Map<Row, Answer> answers = new LinkedHashMap<>();
         asked.forEach((row, answer) -> answers.put(row, answer.join()));
         return answers;
+    }
+
+    private static CompletableFuture<Answer> ask(Member node, Row row, Map<String, String> urls) {
+        return send(node.admin(), new Row(row.type(), with(urls, row.route()), with(urls, row.body()), row.headers()));
     }
 
     private static String with(Map<String, String> urls, String text) {
