@@ -85,7 +85,7 @@ class ManualTest {
                         "<version>" + version + "</version>",
                         "replicated-log-" + version + ".jar",
                         "replicated-log-" + version + ".tgz");
-        assertThat(text("docs/develop/java-frameworks.md")).contains("<version>" + version + "<", "starter:" + version);
+        assertThat(text("docs/develop/java-client.md")).contains("<version>" + version + "<", "starter:" + version);
         for (String service : List.of("orders", "billing", "shipping")) {
             assertThat(text("examples/services/" + service + "/pom.xml"))
                     .contains("<replicated-log.version>" + version + "<");

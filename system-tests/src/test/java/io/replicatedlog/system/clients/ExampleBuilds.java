@@ -23,7 +23,7 @@ final class ExampleBuilds {
     ExampleBuilds(Path temporary) throws IOException {
         folder = Path.of(System.getProperty("services.builds", temporary.toString()))
                 .toAbsolutePath();
-        repository = new ReleaseRepository(temporary, Path.of("docs/develop/java-frameworks.md"));
+        repository = new ReleaseRepository(temporary, Path.of("docs/develop/java-client.md"));
     }
 
     Path build(String label, ExampleService service, String... options) throws IOException {

@@ -213,8 +213,6 @@ class PackagedClientsIT {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "develop/python-client",
-                "develop/node-client",
                 "develop/python-and-node",
                 "compliance/audit-trail",
                 "develop/event-sourcing",

@@ -29,7 +29,7 @@ class QuarkusWithoutDatabaseIT {
         assertThat(pom).doesNotContain("opentelemetry", "hibernate", "jdbc");
         Files.writeString(project.resolve("pom.xml"), pom);
 
-        assertThat(new ReleaseRepository(folder, Path.of("docs/develop/java-frameworks.md"))
+        assertThat(new ReleaseRepository(folder, Path.of("docs/develop/java-client.md"))
                         .maven("test")
                         .in(project)
                         .output())

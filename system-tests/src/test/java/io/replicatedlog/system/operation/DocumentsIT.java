@@ -72,7 +72,6 @@ class DocumentsIT {
         "concepts/overview, 1",
         "develop/consumers, 3",
         "develop/event-sourcing, 5",
-        "compliance/evidence, 1",
         "develop/search-and-export, 3",
         "concepts/guarantees, 1",
         "operate/monitoring, 1",

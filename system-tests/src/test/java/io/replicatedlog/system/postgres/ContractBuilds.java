@@ -74,7 +74,7 @@ final class ContractBuilds {
         Path project = folder.resolve(example + profile);
         if (!Files.exists(project)) {
             if (repository == null) {
-                repository = new ReleaseRepository(folder, Path.of("docs/develop/java-frameworks.md"));
+                repository = new ReleaseRepository(folder, Path.of("docs/develop/java-client.md"));
             }
             new Program("cp", "-r", "examples/services/" + example, project.toString()).output();
             new Program(

@@ -20,7 +20,7 @@ final class ManualPages {
 
     /** The lines of the page on upgrades that migrate the tables. */
     static List<String> migrations() throws IOException {
-        return Files.readAllLines(Path.of("docs/operate/upgrade.md")).stream()
+        return Files.readAllLines(Path.of("CHANGELOG.md")).stream()
                 .map(String::strip)
                 .filter(line -> line.startsWith("replicated-log ") && line.contains("--print-migration"))
                 .toList();
