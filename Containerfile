@@ -47,7 +47,7 @@ COPY --from=build --chown=1001:0 /build/target/minified/wlp/ /opt/ol/wlp/
 # For the commands of replicated-log.
 COPY --from=build --chown=1001:0 /build/target/commands/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/target/commands/lib/ /opt/replicated-log/lib/
-COPY container/ /usr/local/bin/
+COPY distribution/container/ /usr/local/bin/
 
 USER 1001
 # Starts the server once, for the caches with which every container starts. An image without them only starts more slowly.

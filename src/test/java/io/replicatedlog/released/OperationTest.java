@@ -90,7 +90,7 @@ class OperationTest {
             lines.add("/opt/replicated-log/" + Main.class.getPackageName().replace('.', '/') + "/");
         }
         found(INSTRUCTION, file).flatMap(OperationTest::instruction).forEach(lines::add);
-        try (Stream<Path> programs = Files.list(Path.of("container"))) {
+        try (Stream<Path> programs = Files.list(Path.of("distribution/container"))) {
             programs.forEach(program -> lines.add("/usr/local/bin/" + program.getFileName()));
         }
 

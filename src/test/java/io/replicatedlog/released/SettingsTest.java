@@ -164,7 +164,7 @@ class SettingsTest {
                                 .map(Path::of),
                         files(Path.of("scripts")),
                         Stream.of(Path.of("src/main/liberty/config/launch.sh")),
-                        files(Path.of("container")))
+                        files(Path.of("distribution/container")))
                 .flatMap(some -> some);
         Set<String> variables = found(OF_A_SCRIPT, scripts);
         variables.removeAll(OF_BASH);
