@@ -1,7 +1,6 @@
 package io.replicatedlog.http;
 
 import static java.util.logging.Level.FINE;
-import static java.util.logging.Level.WARNING;
 
 import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletRequestWrapper;
@@ -9,6 +8,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.net.Socket;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Logger;
 
 /**
@@ -30,6 +30,8 @@ public final class Transfer {
 
     private static final Logger LOG = Logger.getLogger(Transfer.class.getName());
 
+    private static final AtomicBoolean IS_SOCKET_HIDDEN = new AtomicBoolean();
+
     private final ServletRequest request;
     private final String protocol;
 
@@ -50,6 +52,12 @@ public final class Transfer {
             request = wrapper.getRequest();
         }
         return new Transfer(request);
+    }
+
+    /** Returns whether {@link #abort} works in this version of Open Liberty. */
+    public boolean canAbort() {
+        attempt(this::socket);
+        return !IS_SOCKET_HIDDEN.get();
     }
 
     /** Call it before the first byte. Until {@link #finish}, even the end of the process is a failure for the client. */
@@ -98,11 +106,12 @@ public final class Transfer {
             step.run();
         } catch (IOException | InvocationTargetException e) {
             LOG.log(FINE, "The connection is already closed", e);
-        } catch (ReflectiveOperationException e) {
-            LOG.log(
-                    WARNING,
-                    "This version of Open Liberty cannot break connections: an incomplete answer may look complete",
-                    e);
+        } catch (ReflectiveOperationException | ClassCastException e) {
+            if (!IS_SOCKET_HIDDEN.getAndSet(true)) {
+                LOG.warning(
+                        "This version of Open Liberty cannot break connections, so NDJSON and CSV responses are buffered and limited to "
+                                + SpooledBody.MAX_MIB + " MiB, and slow senders are not cut off (" + e + ")");
+            }
         }
     }
 }

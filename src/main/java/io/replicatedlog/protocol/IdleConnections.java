@@ -25,7 +25,7 @@ public final class IdleConnections implements ClientRequestFilter {
 
     private static final Logger LOG = Logger.getLogger(IdleConnections.class.getName());
 
-    private final AtomicBoolean hasFailed = new AtomicBoolean();
+    private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
 
     /** Found by the first call. */
     private volatile Pool pool;
@@ -46,12 +46,9 @@ public final class IdleConnections implements ClientRequestFilter {
             }
             pool.closeIdle().invoke(pool.connections(), MAX_IDLE_MS, MILLISECONDS);
         } catch (ReflectiveOperationException e) {
-            if (!hasFailed.getAndSet(true)) {
-                LOG.log(
-                        WARNING,
-                        "Cannot close idle connections on this version of Open Liberty;"
-                                + " a firewall between nodes must keep them for 75 s",
-                        e);
+            if (!HAS_FAILED.getAndSet(true)) {
+                LOG.warning("Cannot close idle connections on this version of Open Liberty;"
+                                + " a firewall between nodes must keep them for 75 s (" + e + ")");
             }
         }
     }

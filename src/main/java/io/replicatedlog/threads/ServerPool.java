@@ -1,7 +1,5 @@
 package io.replicatedlog.threads;
 
-import static java.util.logging.Level.WARNING;
-
 import jakarta.enterprise.concurrent.ManagedExecutorService;
 import java.lang.reflect.Field;
 import java.util.Optional;
@@ -27,6 +25,7 @@ final class ServerPool {
                     executor.getClass().getMethod("getNormalPolicyExecutor").invoke(executor);
             Object service = field(policy, "libertyThreadPool").get(policy);
             Field pool = field(service, "threadPool");
+            ThreadPoolExecutor.class.cast(pool.get(service)); // another type must fail here, not at each use
             return Optional.of(() -> {
                 try {
                     return (ThreadPoolExecutor) pool.get(service);
@@ -35,10 +34,8 @@ final class ServerPool {
                 }
             });
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.log(
-                    WARNING,
-                    "Cannot add threads to this version of Open Liberty: slow clients can delay heartbeats",
-                    e);
+            LOG.warning("Cannot add threads to this version of Open Liberty: slow clients can delay heartbeats (" + e
+                    + ")");
             return Optional.empty();
         }
     }

@@ -8,6 +8,7 @@ import io.replicatedlog.api.LogIds;
 import io.replicatedlog.api.ProblemMapper;
 import io.replicatedlog.http.Query;
 import io.replicatedlog.http.Shutdown;
+import io.replicatedlog.http.SpooledBody;
 import io.replicatedlog.http.StreamedBody;
 import io.replicatedlog.http.Transfer;
 import io.replicatedlog.http.WaitingClients;
@@ -184,11 +185,14 @@ class ReadAnswers {
     }
 
     private static Response guarded(Response response, Transfer transfer, Permit permit) {
-        return response.getEntity() instanceof StreamingOutput body
-                ? Response.fromResponse(response)
-                        .entity(new StreamedBody(out -> body.write(untilRevoked(out, permit)), transfer))
-                        .build()
-                : response;
+        if (!(response.getEntity() instanceof StreamingOutput body)) {
+            return response;
+        }
+        StreamingOutput permitted = out -> body.write(untilRevoked(out, permit));
+        boolean spools = SpooledBody.isNeededFor(response.getMediaType()) && !transfer.canAbort();
+        return Response.fromResponse(response)
+                .entity(spools ? new SpooledBody(permitted) : new StreamedBody(permitted, transfer))
+                .build();
     }
 
     /** A long answer, such as a backup, breaks off when its token is revoked. */

@@ -168,6 +168,10 @@ public final class ServerCaches {
     private static byte[] moved(String name, byte[] content, String from, String to) {
         String text = new String(content, ISO_8859_1);
         if (!BINARY.matcher(name).matches()) {
+            // Only a restore rejects it, so that a newer server still builds.
+            if (ANYWHERE.equals(from) && text.contains(from) && text.indexOf(0) >= 0) {
+                throw new IllegalArgumentException(name + " has an unknown format in this version of Open Liberty");
+            }
             return text.contains(from) ? text.replace(from, to).getBytes(ISO_8859_1) : content;
         }
         StringBuilder moved = new StringBuilder(text.length());
