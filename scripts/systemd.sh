@@ -104,7 +104,8 @@ step_journal() {
   await on n1 'journalctl -u replicated-log -p warning -o cat | grep "^Refused GET"'
   lines=$(on n1 'journalctl -t replicated-log -p info..info -o cat')
   grep -q '^Node starts' <<<"$lines" || fail "the journal lacks the start"
-  ! grep -E '^\[|CWW|^Refused GET' <<<"$lines" || fail "the journal has lines of the platform, or a warning as a notice"
+  ! grep -E '^\[|CWW|^Refused GET' <<<"$lines" | grep -v ^CWWKF0011I ||
+    fail "the journal has lines of the platform, or a warning as a notice"
 }
 
 step_guards() {

@@ -3,7 +3,11 @@
 
 # Relative paths start at the directory of the command. The application resolves its data directory itself.
 export COMMAND_DIRECTORY="$PWD"
-[ -n "${REPLICATEDLOG_DATA_DIRECTORY-}" ] || unset REPLICATEDLOG_DATA_DIRECTORY
+
+# An empty variable means the default, but it would override the one in server.xml.
+for setting in REPLICATEDLOG_DATA_DIRECTORY HTTP_MAX_CONNECTIONS LOG_FORMAT LOG_LEVEL LOG_TRACE ACCESS_LOG; do
+  eval "[ -n \"\${$setting-}\" ] || unset $setting"
+done
 
 # The server's script finds the version of Java beside its program, which fails if that is a wrapper, as on macOS.
 if [ -z "${JAVA_HOME-}${JRE_HOME-}" ]; then
@@ -72,10 +76,23 @@ fi
   done | paste -s -d : -
 )
 
+# hide IDS: sends these messages of the server to trace.log instead of the console. bootstrap.properties reads the list.
+hide() { HIDDEN_MESSAGES=$HIDDEN_MESSAGES,$1; }
+export HIDDEN_MESSAGES=CWWKE0084I
+hide CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I
+hide CWOWB1009W,SRVE0315E,RESTEASY002130
+# The node itself names the cause when it rejects a certificate.
+hide CWPKI0022E,CWPKI0311E,CWPKI0312E,CWPKI0428I,CWPKI0823E,CWPKI0824E,CWPKI0825E
+
 # Only dev mode, whose application is a list of files, needs the server to watch for changes.
 if [ -e "$SERVER_CONFIG_DIR/apps/replicated-log.war.xml" ]; then
   export LIBERTY_DEV_MODE=true
 else
+  # Liberty's routine notices, some of which dev mode waits for. CWWKF0011I stays, because scripts wait for it.
+  hide CWWKE0002I,CWWKE0036I,CWWKE0085I,CWWKE1100I,CWWKE1101I,CWWKF0007I,CWWKF0008I,CWWKF0012I
+  hide CWWKO0219I,CWWKO0220I,CWWKO1660I,CWWKT0016I,CWWKT0017I,CWWKZ0001I,CWWKZ0009I,CWWKZ0018I,CWPMI2003I,CWPMI2004I
+  hide CWWKS0007I,CWWKS0008I,CWWKS0009I,CWWKS1123I,CWWKS1124I,CWWKS4103I,CWWKS4104A,CWWKS4105I,CWPKI0819I
+  hide DYNA1001I,DYNA1056I,DYNA1071I
   export UPDATE_TRIGGER="${UPDATE_TRIGGER:-disabled}"
   # The server would close the application's archives after a moment, and then need a free descriptor to load a class.
   # These times are about ten years, in nanoseconds.
@@ -91,6 +108,7 @@ case $descriptors in '' | *[!0-9]*) descriptors=10240 ;; esac # Java's own maxim
 SAFE_CONNECTIONS=$(((descriptors - 1024 - descriptors / 8) / 2))
 [ "${TLS-}" != on ] || [ "${HTTP_PORT-}" = -1 ] || SAFE_CONNECTIONS=$((SAFE_CONNECTIONS / 2))
 export SAFE_CONNECTIONS=$((SAFE_CONNECTIONS < 64 ? 64 : SAFE_CONNECTIONS))
+[ -n "${HTTP_MAX_CONNECTIONS-}" ] || export HAS_DEFAULT_CONNECTIONS=true
 # The application reports a value that is not a number, or is above its maximum.
 if [ "${HTTP_MAX_CONNECTIONS-25000}" -gt "$SAFE_CONNECTIONS" ] 2>/dev/null && [ "${HTTP_MAX_CONNECTIONS-0}" -le 1280000 ]; then
   export HTTP_MAX_CONNECTIONS="$SAFE_CONNECTIONS"
@@ -115,6 +133,10 @@ if grep -qsE '\[(always|madvise)]' $huge_pages/enabled && grep -qsx 2097152 $hug
     *) JVM_ARGS="-XX:+UseTransparentHugePages $JVM_ARGS" ;;
   esac
 fi
+
+# Out of memory, OpenJ9 would dump messages and secrets into files that no erasure reaches. HotSpot ignores this variable.
+no_dumps='-Xdump:heap:none -Xdump:java:none -Xdump:snap:none -Xdump:system:none'
+export OPENJ9_JAVA_OPTIONS="$no_dumps ${OPENJ9_JAVA_OPTIONS:-${IBM_JAVA_OPTIONS-}}"
 
 # Java refuses an operator's maximum that is below the minimum of jvm.options.
 case $JVM_ARGS in *-XX:MaxHeapFreeRatio=*) JVM_ARGS="-XX:MinHeapFreeRatio=0 $JVM_ARGS" ;; esac

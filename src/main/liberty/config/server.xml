@@ -29,9 +29,8 @@
   <variable name="LOG_LEVEL" defaultValue="INFO"/>
   <variable name="LOG_TRACE" defaultValue="*=audit:io.replicatedlog.*=info"/>
 
-  <!-- Hidden messages go to trace.log. The node itself names the cause when it refuses a certificate. -->
-  <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"
-           hideMessage="CWWKE0084I,CWMMH0052W,TRAS0018I,SRVE9103I,CWWKZ0136I,CWWKF0051I,CWWKF0053I,CWWKF1037I,SRVE0190E,SRVE0133E,CWMOT5100I,CWOWB1009W,SRVE0315E,RESTEASY002130,CWPKI0022E,CWPKI0311E,CWPKI0312E,CWPKI0428I,CWPKI0823E,CWPKI0824E,CWPKI0825E"/>
+  <!-- launch.sh lists the hidden messages. -->
+  <logging isoDateFormat="true" consoleFormat="${LOG_FORMAT}" consoleLogLevel="${LOG_LEVEL}" traceSpecification="${LOG_TRACE}"/>
 
   <!-- Every answer can be another one the next time, and some depend on what is accepted: no cache may keep them, unless an
        answer says so itself. What is removed: a header that the platform puts on error pages, its cookies, and the

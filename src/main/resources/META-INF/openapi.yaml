@@ -2649,6 +2649,9 @@ components:
           type: array
           items: { type: string }
           description: Files with entries that were removed from the log. No erasure changes them; an operator deletes them
+        keptIn:
+          type: string
+          description: The directory that contains those files; absent if there are none
         lastBackup:
           type: object
           description: The last complete backup that this node has sent; absent if there is none

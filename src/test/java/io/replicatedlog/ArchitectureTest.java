@@ -212,6 +212,7 @@ class ArchitectureTest {
                 "lifecycle",
                 List.of(
                         NODE,
+                        "storage",
                         "api",
                         "access",
                         "http",

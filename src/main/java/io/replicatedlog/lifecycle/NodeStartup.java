@@ -3,13 +3,17 @@ package io.replicatedlog.lifecycle;
 import static jakarta.interceptor.Interceptor.Priority.LIBRARY_BEFORE;
 import static java.util.logging.Level.SEVERE;
 
+import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.FileLimit;
+import io.replicatedlog.runtime.ProductVersion;
 import io.replicatedlog.settings.ConfigurationException;
 import io.replicatedlog.settings.NodeConfig;
+import io.replicatedlog.settings.NodeConfigProducer;
 import io.replicatedlog.settings.NodeUrl;
 import io.replicatedlog.settings.Settings;
 import io.replicatedlog.threads.NodeThreads;
@@ -19,6 +23,10 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.logging.Logger;
 import org.eclipse.microprofile.config.Config;
 
@@ -44,7 +52,13 @@ public class NodeStartup {
     private Instance<NodeConfig> configured;
 
     @Inject
+    private NodeConfigProducer producer;
+
+    @Inject
     private ReplicationBean replication;
+
+    @Inject
+    private Instance<ReplicatedLogNode> node;
 
     @Inject
     private NodeStop stop;
@@ -69,7 +83,7 @@ public class NodeStartup {
     }
 
     private void start(NodeConfig config) {
-        LOG.info("Node starts: " + config);
+        LOG.info("Node starts: Replicated Log " + ProductVersion.TEXT + " with " + producer.changedSettings());
         if (!config.isAlone() && config.access().clusterSecret().isEmpty()) {
             LOG.warning("Calls between nodes are open to everybody: set replicatedlog.cluster-secret on every node");
         }
@@ -89,7 +103,22 @@ public class NodeStartup {
         }
         replication.start();
         stop.register();
+        reportReadiness(node.get());
         new IdleHeap().watch(threads);
+    }
+
+    private void reportReadiness(ReplicatedLogNode started) {
+        ReadinessReport report = new ReadinessReport(
+                started.readiness()::obstacle,
+                () -> started.leadership().role().name().toLowerCase(Locale.ROOT) + ", members "
+                        + started.storage()
+                                .identity()
+                                .load()
+                                .members()
+                                .map(Members::list)
+                                .orElse(List.of()),
+                Optional.ofNullable(System.getenv("READINESS_FILE")).map(Path::of));
+        threads.every(ReadinessReport.PERIOD_MS, report::update);
     }
 
     /** Skips the graceful shutdown, which may need the broken class. To the other nodes, this is a crash. */

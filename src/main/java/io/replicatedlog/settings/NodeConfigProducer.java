@@ -17,6 +17,8 @@ public class NodeConfigProducer {
     @Inject
     private Config config;
 
+    private volatile String changedSettings = "";
+
     /** @throws ConfigurationException if a value is invalid */
     @Produces
     @Singleton
@@ -26,10 +28,16 @@ public class NodeConfigProducer {
                 Runtime.getRuntime().maxMemory(),
                 NodeConfigProducer::isThere);
         NodeConfig read = reader.read();
+        changedSettings = reader.changedSettings();
         reader.obsolete().forEach(LOG::info);
         MisspelledSettings.warnings(config.getPropertyNames(), reader.names()).forEach(LOG::warning);
         read.storage().erase().rules().warnings().forEach(LOG::warning);
         return read;
+    }
+
+    /** The settings that differ from their defaults, once the configuration has been produced. */
+    public String changedSettings() {
+        return changedSettings;
     }
 
     /** A property that is set to an empty value, which MicroProfile Config reports as not set. */

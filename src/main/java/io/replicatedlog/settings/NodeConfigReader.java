@@ -13,13 +13,16 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 
 /**
  * Reads and validates the configuration. Every invalid value is a {@link ConfigurationException}; a value that the node
@@ -39,6 +42,9 @@ public final class NodeConfigReader {
     /** The names of the settings that have been read. */
     private final Set<String> names = new HashSet<>();
 
+    /** The values that have been read, except those that repeat their default. */
+    private final Map<String, String> changed = new TreeMap<>();
+
     private final Function<String, Optional<String>> source;
 
     /** Values that the launcher and the server provide; they are not among the {@link #names}. */
@@ -56,7 +62,9 @@ public final class NodeConfigReader {
     public NodeConfigReader(Function<String, Optional<String>> source, long heapBytes, Predicate<String> runtime) {
         this.source = name -> {
             names.add(name);
-            return source.apply(name);
+            Optional<String> value = source.apply(name);
+            value.filter(text -> !text.isBlank()).ifPresent(text -> changed.put(name, text.strip()));
+            return value;
         };
         this.launch = name -> source.apply(name).filter(value -> !value.isEmpty());
         this.heapBytes = heapBytes;
@@ -66,6 +74,13 @@ public final class NodeConfigReader {
     /** The names of all settings, after {@link #read}. */
     Set<String> names() {
         return Set.copyOf(names);
+    }
+
+    /** The settings that differ from their defaults, on one line and without the secret. Call it after {@link #read}. */
+    String changedSettings() {
+        return changed.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue().replaceAll("\\s+", " "))
+                .collect(Collectors.joining(" "));
     }
 
     public NodeConfig read() {
@@ -151,7 +166,7 @@ public final class NodeConfigReader {
             });
             return NodeConfig.Failover.NONE;
         }
-        return switch (value.orElse("automatic")) {
+        return switch (value(property, "automatic").strip()) {
             case "automatic" -> NodeConfig.Failover.AUTOMATIC;
             case "manual" -> NodeConfig.Failover.MANUAL;
             default -> throw new ConfigurationException(property, value.get(), "automatic or manual");
@@ -223,8 +238,14 @@ public final class NodeConfigReader {
         return source.apply(property).filter(value -> !value.isEmpty());
     }
 
+    private String value(String property, String defaultValue) {
+        String value = value(property).orElse(defaultValue);
+        changed.remove(property, defaultValue);
+        return value;
+    }
+
     private Role role() {
-        String value = value("APP_MODE").orElse("PRIMARY");
+        String value = value("APP_MODE", "PRIMARY");
         try {
             return Role.valueOf(value.strip().toUpperCase(Locale.ROOT));
         } catch (IllegalArgumentException e) {
@@ -251,7 +272,7 @@ public final class NodeConfigReader {
     }
 
     private URI url(boolean tls) {
-        String plain = value("HTTP_PORT").orElse("8080").strip();
+        String plain = value("HTTP_PORT", "8080").strip();
         if (!(tls && plain.equals(NOT_LISTENING))) {
             number("HTTP_PORT", plain, (tls ? "-1, or " : "") + "a whole number", 1, 65_535);
         }
@@ -285,7 +306,7 @@ public final class NodeConfigReader {
 
     private OptionalInt quorum(int most) {
         String property = "replicatedlog.quorum";
-        String value = value(property).orElse("majority").strip();
+        String value = value(property, "majority").strip();
         if (value.equals("majority")) {
             return OptionalInt.empty();
         }
@@ -294,7 +315,7 @@ public final class NodeConfigReader {
 
     private String writeConcern(int most) {
         String property = "replicatedlog.default-write-concern";
-        String value = value(property).orElse("majority").strip();
+        String value = value(property, "majority").strip();
         return value.equals("majority") || value.equals("all")
                 ? value
                 : String.valueOf(number(property, value, "\"majority\", \"all\" or a number of nodes", 1, most));
@@ -302,7 +323,7 @@ public final class NodeConfigReader {
 
     private StorageConfig storage() {
         String property = "replicatedlog.storage";
-        String value = value(property).orElse("file").strip();
+        String value = value(property, "file").strip();
         if (!value.equals("file") && !value.equals("memory")) {
             throw new ConfigurationException(property, value, "file or memory");
         }
@@ -358,7 +379,7 @@ public final class NodeConfigReader {
 
     private Path dataDirectory() {
         String property = DataPlace.PROPERTY;
-        String value = value(property).orElse("data").strip();
+        String value = value(property, "data").strip();
         try {
             if (!value.isEmpty()) {
                 return DataPlace.of(Path.of(value), launch);
@@ -395,16 +416,23 @@ public final class NodeConfigReader {
 
     private boolean tls() {
         // Other features also provide that type; {@code replicatedlog.tls} is set where the port is opened.
-        boolean isOn = value("replicatedlog.tls").isPresent() && runtime.test("com.ibm.websphere.ssl.JSSEHelper");
+        boolean isOn = isIncluded("replicatedlog.tls") && runtime.test("com.ibm.websphere.ssl.JSSEHelper");
         return asWanted("TLS", "on", isOn);
     }
 
     private void checkTelemetry() {
-        asWanted("TELEMETRY", "on", value("replicatedlog.telemetry").isPresent());
+        asWanted("TELEMETRY", "on", isIncluded("replicatedlog.telemetry"));
+    }
+
+    /** @param marker a variable that an optional part of the server's configuration sets, not the operator */
+    private boolean isIncluded(String marker) {
+        boolean isSet = value(marker).isPresent();
+        changed.remove(marker);
+        return isSet;
     }
 
     private boolean clientAuthentication() {
-        String wanted = value("CLIENT_AUTHENTICATION").orElse("off").strip();
+        String wanted = value("CLIENT_AUTHENTICATION", "off").strip();
         if (!wanted.equals("off") && !wanted.equals("jwt")) {
             throw new ConfigurationException("CLIENT_AUTHENTICATION", wanted, "off or jwt");
         }
@@ -419,7 +447,7 @@ public final class NodeConfigReader {
      * @return whether the part is active
      */
     private boolean asWanted(String variable, String on, boolean isOn) {
-        String wanted = value(variable).orElse("off").strip();
+        String wanted = value(variable, "off").strip();
         if (!(wanted.equals("off") && !isOn || wanted.equals(on) && isOn)) {
             throw new ConfigurationException(
                     variable,
@@ -432,7 +460,9 @@ public final class NodeConfigReader {
     private Optional<ClusterSecret> clusterSecret() {
         String property = "replicatedlog.cluster-secret";
         try {
-            return source.apply(property).map(ClusterSecret::parse);
+            Optional<String> secret = source.apply(property);
+            changed.replace(property, "***");
+            return secret.map(ClusterSecret::parse);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(property, ClusterSecret.ALLOWED);
         }
@@ -447,7 +477,7 @@ public final class NodeConfigReader {
     }
 
     private boolean isOn(String property, boolean byDefault) {
-        String value = value(property).orElse(byDefault ? "on" : "off").strip();
+        String value = value(property, byDefault ? "on" : "off").strip();
         if (!value.equals("on") && !value.equals("off")) {
             throw new ConfigurationException(property, value, "on or off");
         }
@@ -456,7 +486,7 @@ public final class NodeConfigReader {
 
     private boolean keepsInvalidEvents() {
         String property = "replicatedlog.ingest-invalid";
-        String value = value(property).orElse("refuse").strip();
+        String value = value(property, "refuse").strip();
         if (!value.equals("refuse") && !value.equals("keep")) {
             throw new ConfigurationException(property, value, "refuse or keep");
         }
@@ -477,7 +507,7 @@ public final class NodeConfigReader {
     }
 
     private boolean isTrue(String property, boolean byDefault) {
-        String value = value(property).orElse(Boolean.toString(byDefault)).strip();
+        String value = value(property, Boolean.toString(byDefault)).strip();
         if (!value.equals("true") && !value.equals("false")) {
             throw new ConfigurationException(property, value, "true or false");
         }
@@ -511,7 +541,9 @@ public final class NodeConfigReader {
     }
 
     private long number(String property, long defaultValue, long min, long max) {
-        return value(property)
+        Optional<String> configured = value(property);
+        changed.remove(property, Long.toString(defaultValue));
+        return configured
                 .map(value -> number(property, value.strip(), "a whole number", min, max))
                 .orElse(defaultValue);
     }

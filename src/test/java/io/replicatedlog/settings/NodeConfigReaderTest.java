@@ -417,6 +417,27 @@ class NodeConfigReaderTest {
         assertThat(config.toString()).doesNotContain(secret);
     }
 
+    @Test
+    void shouldListOnlyChangedSettingsAndHideTheSecret() {
+        Map<String, String> values = Map.of(
+                "HTTP_PORT", "8080",
+                "TLS", "off",
+                "replicatedlog.failover", "automatic",
+                "replicatedlog.max-readers", "10000",
+                "replicatedlog.keep", "",
+                "replicatedlog.max-subscribers", " 7\r\n",
+                "replicatedlog.retention", "30d",
+                "replicatedlog.cluster-secret", "0123456789abcdef");
+        NodeConfigReader reader =
+                new NodeConfigReader(name -> Optional.ofNullable(values.get(name)), heapBytes, types::contains);
+
+        reader.read();
+
+        assertThat(reader.changedSettings())
+                .isEqualTo(
+                        "replicatedlog.cluster-secret=*** replicatedlog.max-subscribers=7 replicatedlog.retention=30d");
+    }
+
     private NodeConfig read(String... namesAndValues) {
         Map<String, String> values = new HashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {

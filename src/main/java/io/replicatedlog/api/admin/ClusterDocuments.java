@@ -99,6 +99,7 @@ public final class ClusterDocuments {
         "pendingErasures",
         "erasedBefore",
         "keptFiles",
+        "keptIn",
         "lastBackup",
         "diverged"
     })
@@ -110,6 +111,7 @@ public final class ClusterDocuments {
             Integer pendingErasures,
             Long erasedBefore,
             List<String> keptFiles,
+            String keptIn,
             BackupDocument lastBackup,
             String diverged) {}
 

@@ -28,6 +28,7 @@ import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
 import io.replicatedlog.reading.CommittedOffset;
 import io.replicatedlog.rules.NodeRules;
+import io.replicatedlog.runtime.ProductVersion;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.settings.NodeConfig;
@@ -36,21 +37,17 @@ import io.replicatedlog.storage.Storage;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.net.URI;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.ResourceBundle;
 import java.util.UUID;
 
 /** What {@code /api/v1/cluster} answers, from this node's local state only. */
 @ApplicationScoped
 class ClusterState {
-
-    private static final String VERSION = ResourceBundle.getBundle("io.replicatedlog.api.admin.release", Locale.ROOT)
-            .getString("version");
 
     @Inject
     private NodeRules rules;
@@ -100,7 +97,7 @@ class ClusterState {
                 leadership.role().name(),
                 config.url(),
                 identity.load().node().toString(),
-                VERSION,
+                ProductVersion.TEXT,
                 mode(),
                 readOnlyMode.reason().orElse(null),
                 currentEpoch.map(current -> current.logId().toString()).orElse(null),
@@ -226,7 +223,7 @@ class ClusterState {
                 leadership.role().name(),
                 config.url(),
                 known.node().toString(),
-                VERSION,
+                ProductVersion.TEXT,
                 isLed ? null : mode(),
                 isLed ? null : readOnlyMode.reason().orElse(null),
                 leading.map(ChangeDocument::primary).orElse(null),
@@ -269,6 +266,11 @@ class ClusterState {
                 erasing.pending(),
                 erasing.doneBefore(),
                 storage.keptFiles(),
+                config.storage()
+                        .directory()
+                        .filter(any -> !storage.keptFiles().isEmpty())
+                        .map(Path::toString)
+                        .orElse(null),
                 storage.lastBackup()
                         .map(backup -> new BackupDocument(
                                 Instant.ofEpochMilli(backup.atMs()).toString(), backup.before()))

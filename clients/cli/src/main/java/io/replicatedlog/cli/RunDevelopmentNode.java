@@ -51,7 +51,7 @@ final class RunDevelopmentNode implements Callable<Integer> {
         }
         try (DevelopmentNode node = new DevelopmentNode(shell.environment())) {
             shell.ending().reached("the node and its entries are gone");
-            shell.ending().onSignal(CLEAN_UP, node::close);
+            shell.ending().onSignal(CLEAN_UP, () -> stop(node));
             if (endsWithInput) {
                 node.closeAtEndOf(System.in);
             }
@@ -64,5 +64,10 @@ final class RunDevelopmentNode implements Callable<Integer> {
             node.awaitEnd();
         }
         return 0;
+    }
+
+    private void stop(DevelopmentNode node) {
+        node.close();
+        shell.ending().succeed();
     }
 }

@@ -89,7 +89,7 @@ final class ShowStatus implements Callable<Integer> {
                         + Words.count(storage.pendingErasures(), "pending erasure", "pending erasures")
                         + ", from offset " + storage.erasedBefore() + " on");
             }
-            storage.keptFilesLine().ifPresent(lines::add);
+            storage.removedEntriesLine().ifPresent(lines::add);
         }
         return lines;
     }

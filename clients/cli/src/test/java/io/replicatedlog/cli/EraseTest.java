@@ -50,7 +50,7 @@ class EraseTest {
     private void state(StubNode node, int pending, long erasedBefore, String kept) {
         node.on("/cluster", 200, """
                 {'role':'PRIMARY','url':'%s','mode':'READ_WRITE','end':10,'committed':10,'secondaries':[],
-                'members':['%s','%s'],'learners':['%s'],'storage':{'pendingErasures':%s,'erasedBefore':%s,'keptFiles':[%s]}}""".formatted(
+                'members':['%s','%s'],'learners':['%s'],'storage':{'pendingErasures':%s,'erasedBefore':%s,'keptIn':'/data','keptFiles':[%s]}}""".formatted(
                         node.url(), primary.url(), secondary.url(), starting.url(), pending, erasedBefore, kept));
     }
 
@@ -93,7 +93,8 @@ class EraseTest {
         assertThat(late.err()).contains("still in the files of " + secondary.url());
         assertThat(late.status()).isOne();
         assertThat(box.succeed("status"))
-                .contains(secondary.url() + " has 1 pending erasure, from offset 10 on", "cut-1");
+                .contains(secondary.url() + " has 1 pending erasure, from offset 10 on", "these files in /data: cut-1")
+                .doesNotContain("no erasure changes");
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -88,7 +89,14 @@ public final class DirectoryDisk implements Disk {
 
     private void takeLock() throws IOException {
         Path file = directory.resolve(LOCK);
-        FileChannel opened = explained(file, () -> FileChannel.open(file, Set.of(CREATE, WRITE), ofNewFiles));
+        FileChannel opened;
+        try {
+            opened = FileChannel.open(file, Set.of(CREATE, WRITE), ofNewFiles);
+        } catch (AccessDeniedException e) {
+            throw FileErrors.ofAnotherUser(directory, e);
+        } catch (IOException e) {
+            throw FileErrors.explain(file, e);
+        }
         try {
             if (!tryLock(opened)) {
                 throw new IOException("another process uses the directory " + directory);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
@@ -64,6 +65,24 @@ final class FileErrors {
             return new NoSpaceException("no space left on device: " + file, e);
         }
         return what.contains(file) ? e : new IOException(what + ": " + file, e);
+    }
+
+    /** Explains how to give a data directory to the user of this process. */
+    static IOException ofAnotherUser(Path directory, AccessDeniedException e) {
+        return new IOException(
+                explain(directory, e).getMessage() + "; run as the owner of the files, or chown -R " + user() + " "
+                        + directory + " (for a container, on the host with the mount's path)",
+                e);
+    }
+
+    /** Prefers numbers, because a container's user often has no name, or another one on the host. */
+    private static String user() {
+        Path process = Path.of("/proc/self");
+        try {
+            return Files.getAttribute(process, "unix:uid") + ":" + Files.getAttribute(process, "unix:gid");
+        } catch (IOException | UnsupportedOperationException e) {
+            return System.getProperty("user.name");
+        }
     }
 
     private static String describe(IOException e) {

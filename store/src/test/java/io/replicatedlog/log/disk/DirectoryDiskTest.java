@@ -76,7 +76,8 @@ class DirectoryDiskTest {
 
         assertThat(process.getInputStream())
                 .asString(StandardCharsets.UTF_8)
-                .contains("IOException: permission denied: " + directory.resolve("lock") + System.lineSeparator());
+                .contains("IOException: permission denied: " + directory.resolve("lock") + ";")
+                .contains("chown -R " + Files.getAttribute(directory, "unix:uid") + ":");
     }
 
     /** Opens a directory in a process of its own. */

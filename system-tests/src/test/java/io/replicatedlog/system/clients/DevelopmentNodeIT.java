@@ -49,6 +49,7 @@ class DevelopmentNodeIT {
             second.toHandle().destroyForcibly();
 
             assertThat(first.inputReader().readLine()).isNull();
+            assertThat(first.onExit().join().exitValue()).isZero();
             await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
                 assertThat(folder).isEmptyDirectory();
                 assertThat(servers)

@@ -61,7 +61,7 @@ class SecureManualIT {
         runSecondLog(onOwnPorts(exports));
 
         cook(
-                "ls prod/*/data/identity | wc -l; grep -h CWWKO0219I .replicated-log/*/*/logs/messages.log | grep -vc ssl || :",
+                "ls prod/*/data/identity | wc -l; grep -h CWWKO0219I: .replicated-log/*/*/logs/trace.log | grep -vc ssl || :",
                 "3\n0");
         cook("grep -hE 'ERROR|CWPKI....[EW]:' localhost-*.log || :", "");
     }

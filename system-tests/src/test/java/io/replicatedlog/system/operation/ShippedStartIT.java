@@ -46,8 +46,10 @@ class ShippedStartIT {
         assertThat(jcmd("VM.command_line")).contains("-XX:FreqInlineSize=120").doesNotContain("-javaagent");
         assertThat(jcmd("VM.flags").contains("-XX:+UseTransparentHugePages")).isEqualTo(systemHasHugePages());
         assertThat(node.log()).doesNotContain("CompileCommand", "has no effect");
+        await().untilAsserted(() -> assertThat(node.log()).contains("Node is ready: primary, members [" + node.url()));
+        assertThat(node.log()).as("Liberty's notices").doesNotContainPattern("\\b(?!CWWKF0011I)[A-Z]{4,5}\\d{4}[AI]:");
         assertThat(Files.readString(Path.of("/proc/" + node.pid() + "/environ")))
-                .contains("UPDATE_TRIGGER=disabled");
+                .contains("UPDATE_TRIGGER=disabled", "-Xdump:heap:none");
         assertThat(node.client().get("/metrics").body())
                 .containsPattern("threadpool_size\\{mp_scope=\"vendor\",pool=\"Default_Executor\",} [1-9]")
                 .containsPattern("threadpool_activeThreads\\{mp_scope=\"vendor\",pool=\"Default_Executor\",} [1-9]");
@@ -57,6 +59,8 @@ class ShippedStartIT {
                 "JVM_ARGS",
                 LibertyNode.QUICK_COMPILER
                         + " -XX:FreqInlineSize=99 -XX:MaxHeapFreeRatio=20 -XX:-UseTransparentHugePages",
+                "LOG_LEVEL",
+                "",
                 "ACCESS_LOG",
                 "true",
                 "REPLICATEDLOG_WARM_UP",
@@ -65,6 +69,7 @@ class ShippedStartIT {
         assertStarts(1, true);
         assertThat(jcmd("VM.flags")).contains("-XX:FreqInlineSize=99").doesNotContain("-XX:+UseTransparentHugePages");
         assertThat(node.log()).containsOnlyOnce("replicatedlog.warm-up has no effect");
+        assertThat(node.log()).as("an empty variable means the default").doesNotContain("CWWKG");
         await().until(() -> hasContent("access.log"));
     }
 

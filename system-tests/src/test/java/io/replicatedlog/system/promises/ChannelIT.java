@@ -135,7 +135,7 @@ class ChannelIT {
     void shouldEndItsChannelsWhenANodeStops() {
         for (LibertyNode node : new LibertyNode[] {secondary, cluster.primary()}) {
             node.stop();
-            assertThat(node.logSinceStart()).contains("CWWKE1101I").doesNotContain("CWWKE1102W", "CWWKE1106W", "FFDC");
+            assertThat(node.logSinceStart()).contains("Stopping; ").doesNotContain("CWWKE1102W", "CWWKE1106W", "FFDC");
             heal();
         }
     }

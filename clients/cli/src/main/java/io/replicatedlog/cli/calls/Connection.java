@@ -84,7 +84,10 @@ public final class Connection {
     public String url(String given) {
         String url = given.strip().replaceFirst("/+$", "");
         if (!url.matches("https?://[^?#@]+") || !hasHost(url)) {
-            throw misuse("Invalid URL of a node: expected one like http://localhost:8080, without a password");
+            throw misuse("Invalid URL of a node: "
+                    + (url.matches("https?://[^/:@]*_[^@]*")
+                            ? "a host name cannot contain an underscore; with Compose, use the service's name, such as node1"
+                            : "expected one like http://localhost:8080, without a password"));
         }
         return url;
     }

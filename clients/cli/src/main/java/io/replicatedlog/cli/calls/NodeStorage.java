@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param erasedBefore the erasures below this offset have left nothing in the node's log
  */
-public record NodeStorage(String url, int pendingErasures, long erasedBefore, List<String> keptFiles) {
+public record NodeStorage(String url, int pendingErasures, long erasedBefore, List<String> keptFiles, String keptIn) {
 
     /** Empty unless the answer is the state of a node that can erase. */
     static Optional<NodeStorage> of(Answer state) {
@@ -23,7 +23,17 @@ public record NodeStorage(String url, int pendingErasures, long erasedBefore, Li
                 state.body().getString("url", state.node()),
                 storage.getInt("pendingErasures", 0),
                 erasedBefore.longValue(),
-                NodeStates.texts(storage, "keptFiles")));
+                NodeStates.texts(storage, "keptFiles"),
+                storage.getString("keptIn", "its data directory")));
+    }
+
+    /** Explains the files to an operator who may never have erased anything. Empty if the node has none. */
+    public Optional<String> removedEntriesLine() {
+        return keptFiles.isEmpty()
+                ? Optional.empty()
+                : Optional.of(url
+                        + " has saved entries that a failover or a repair removed from its log. Unless you need them,"
+                        + " delete these files in " + keptIn + ": " + String.join(", ", keptFiles));
     }
 
     /** Empty if the node has no such files. */

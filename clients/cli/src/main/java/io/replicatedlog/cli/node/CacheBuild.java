@@ -68,7 +68,8 @@ public final class CacheBuild {
         }
         server.destroy();
         if (!NodeProcess.STOPPED.contains(server.waitFor())
-                || !Files.readString(console).contains(APPLICATION_STARTED)) {
+                || !Files.readString(output.resolve("replicated-log/logs/trace.log"))
+                        .contains(APPLICATION_STARTED)) {
             throw new IOException("The server has not started and stopped in order:\n" + Files.readString(console));
         }
         caches.save(output);

@@ -20,11 +20,9 @@ import java.util.regex.Pattern;
  */
 final class Journal {
 
-    private static final Pattern LINE = Pattern.compile("\\[\\d{4}-[^]]+] \\p{XDigit}{8} (\\S+) +([A-Z]) (.*)");
-    private static final Pattern OF_PLATFORM =
-            Pattern.compile("(\\[AUDIT +] )?[A-Z]{4,8}\\d{4,6}[AI]: .*|Launching .*|.* Sharing is only supported .*");
+    private static final Pattern LINE = Pattern.compile("\\[\\d{4}-[^]]+] \\p{XDigit}{8} \\S+ +([A-Z]) (.*)");
 
-    /** The priority of the last line, which its further lines keep; 0 if that line was left out. */
+    /** The priority of the last line, which its further lines keep. */
     private int priority = 6;
 
     /** Returns whether the output goes to the journal, in a format that the operator has not chosen. */
@@ -53,22 +51,18 @@ final class Journal {
         }
     }
 
-    /** Empty for a notice of the platform. */
+    /** Empty for a blank line. */
     Optional<String> rewrite(String line) {
         Matcher parts = LINE.matcher(line);
         String text = line;
         if (parts.matches()) {
-            text = parts.group(3);
-            priority = switch (parts.group(2)) {
+            text = parts.group(2);
+            priority = switch (parts.group(1)) {
                 case "E", "F" -> 3;
                 case "W", "R" -> 4;
-                default -> parts.group(1).matches("io\\.replicatedlog\\..*|SystemOut") ? 6 : 0;
+                default -> 6;
             };
-        } else if (priority == 0 && !line.startsWith("\t")) {
-            priority = 6;
         }
-        return priority == 0 || text.isBlank() || OF_PLATFORM.matcher(text).matches()
-                ? Optional.empty()
-                : Optional.of("<" + priority + ">" + text);
+        return text.isBlank() ? Optional.empty() : Optional.of("<" + priority + ">" + text);
     }
 }

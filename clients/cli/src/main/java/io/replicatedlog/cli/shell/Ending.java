@@ -24,6 +24,7 @@ public final class Ending {
 
     private final AtomicReference<Cause> cause = new AtomicReference<>();
     private volatile Supplier<String> progress = () -> "the command did not finish";
+    private volatile boolean hasSucceeded;
     private volatile LastStep lastStep = new LastStep(() -> {}, LINE_LIMIT);
 
     /**
@@ -64,12 +65,20 @@ public final class Ending {
         return cause.get() == Cause.COMMAND;
     }
 
-    /** Runs as the shutdown hook. Java then exits with 128 plus the number of the signal. */
+    /** Makes the process exit with 0 after a signal. The last step of a server calls it, because a signal is its regular end. */
+    public void succeed() {
+        hasSucceeded = true;
+    }
+
+    /** Runs as the shutdown hook. Unless the last step {@linkplain #succeed succeeds}, Java then exits with 128 plus the number of the signal. */
     public void stop(Consumer<String> errors) {
         if (cause.compareAndSet(null, Cause.SIGNAL)) {
             LastStep step = lastStep;
             runWithin(step.limit(), step.action());
             runWithin(LINE_LIMIT, () -> errors.accept("Stopped by a signal; " + progress()));
+            if (hasSucceeded) {
+                Runtime.getRuntime().halt(0);
+            }
         }
     }
 

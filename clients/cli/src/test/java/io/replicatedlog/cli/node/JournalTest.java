@@ -11,9 +11,7 @@ class JournalTest {
     void shouldKeepTheLinesOfTheNodeAndAllWarningsWithTheirPriorities() {
         Journal journal = new Journal();
         String output = """
-                [AUDIT   ] CWWKE0001I: The server replicated-log has been launched.
                 Launching replicated-log (Open Liberty 26.0.0.5) on OpenJDK
-                [2026-12-24T18:00:00.000+0000] 00000001 com.ibm.ws.kernel.launch.internal.FrameworkManager   A CWWKE0001I: launched
                 [2026-12-24T18:00:01.000+0000] 0000002a io.replicatedlog.lifecycle.NodeStartup   I Node starts
                 [2026-12-24T18:00:01.000+0000] 0000002a io.replicatedlog.tls.CertificateWatch    W <0> expires
                 [2026-12-24T18:00:02.000+0000] 0000002b com.ibm.ws.tcpchannel   E CWWKO0221E: failed
@@ -23,6 +21,7 @@ class JournalTest {
 
         assertThat(output.lines().flatMap(line -> journal.rewrite(line).stream()))
                 .containsExactly(
+                        "<6>Launching replicated-log (Open Liberty 26.0.0.5) on OpenJDK",
                         "<6>Node starts",
                         "<4><0> expires",
                         "<3>CWWKO0221E: failed",

@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
  */
 public final class NodeUrls {
 
-    private static final String EXPECTED = "expected one or more, such as http://localhost:8080";
+    private static final String EXPECTED =
+            "expected one or more, such as http://localhost:8080, with no underscore in a host name";
 
     private NodeUrls() {}
 
