@@ -33,21 +33,23 @@ COPY store/ store/
 COPY clients/ clients/
 COPY distribution/ distribution/
 COPY src/main/ src/main/
-RUN mvn -q -B package -pl distribution -am -P '!connector' -Djar.skip -Dmaven.test.skip
+# Any user can run the image, whatever the umask of the checkout was.
+RUN mvn -q -B package -pl distribution -am -P '!connector' -Djar.skip -Dmaven.test.skip && \
+    chmod -R a+rX target/minified/wlp target/commands distribution/container
 
 FROM ${BASE}
 
 # The server writes to its output folder, to /logs and to /data, where the log is. Its user is 1001 of group 0, and group 0 may do what the
-# user may: some platforms choose another user.
+# user may: some platforms choose another user. A new volume or tmpfs inherits the mode of its directory, so those three suit any user.
 USER root
 RUN mkdir -p /data /logs /opt/ol/wlp/output && \
     ln -s /opt/ol/wlp/usr/servers/replicated-log /config && ln -s /opt/ol/wlp/output/replicated-log /output && \
-    chown -R 1001:0 /data /logs /opt/ol && chmod -R g=u /data /logs /opt/ol
+    chown -R 1001:0 /data /logs /opt/ol && chmod -R g=u /data /logs /opt/ol && chmod 777 /data /logs /opt/ol/wlp/output
 COPY --from=build --chown=1001:0 /build/target/minified/wlp/ /opt/ol/wlp/
 # For the commands of replicated-log.
 COPY --from=build --chown=1001:0 /build/target/commands/io/ /opt/replicated-log/io/
 COPY --from=build --chown=1001:0 /build/target/commands/lib/ /opt/replicated-log/lib/
-COPY distribution/container/ /usr/local/bin/
+COPY --from=build /build/distribution/container/ /usr/local/bin/
 
 USER 1001
 # Starts the server once, for the caches with which every container starts. An image without them only starts more slowly.
@@ -58,7 +60,7 @@ ENV UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPL
     MP_HEALTH_CHECK_INTERVAL=3s REPLICATEDLOG_DEV_HOST=0.0.0.0
 VOLUME /data
 EXPOSE 8080 8443
-HEALTHCHECK --interval=5s --timeout=6s --start-period=60s CMD ["node-is-ready"]
+HEALTHCHECK --interval=5s --timeout=6s --start-period=180s CMD ["node-is-ready", "--serving"]
 LABEL org.opencontainers.image.title="Replicated Log" \
       org.opencontainers.image.version="0.8.0" \
       org.opencontainers.image.description="One ordered list of messages on several machines, over plain HTTP"

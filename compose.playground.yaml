@@ -1,4 +1,4 @@
-# For playing with a log that nobody needs: podman-compose -f compose.yaml -f compose.playground.yaml up -d
+# For playing with a log that nobody needs: docker compose -f compose.yaml -f compose.playground.yaml up -d
 # Anybody may empty it (the testing API). Prometheus (port 9090) collects what the nodes count on their plain ports, and
 # Grafana (port 3000) asks Prometheus, for everybody.
 

@@ -1,4 +1,4 @@
-# Everything encrypted, and no plain port: podman-compose -f compose.yaml -f compose.tls.yaml up -d
+# Everything encrypted, and no plain port: docker compose -f compose.yaml -f compose.tls.yaml up -d
 # The directory tls has the key store of every node, node1.p12 and so on, with the name of the service in its
 # certificate, and the authorities that they trust in truststore.p12. See docs/operate/deployment.md
 
@@ -9,8 +9,13 @@ x-tls: &tls
   TLS_KEY_STORE_PASSWORD: ${TLS_KEY_STORE_PASSWORD:?has to be set}
   TLS_TRUST_STORE: /run/tls/truststore.p12
 
+# The nodes do not read this. It makes "up" fail without key stores, when Docker would create the missing directory as root.
+secrets:
+  .truststore: {file: "${TLS_DIRECTORY:-./tls}/truststore.p12"}
+
 services:
   node1:
+    secrets: [.truststore]
     volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE1_TLS_PORT:-8443}:8443"]
     environment:
@@ -19,6 +24,7 @@ services:
       REPLICATEDLOG_ADVERTISED_URL: https://node1:8443
 
   node2:
+    secrets: [.truststore]
     volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE2_TLS_PORT:-8444}:8443"]
     environment:
@@ -27,6 +33,7 @@ services:
       REPLICATEDLOG_ADVERTISED_URL: https://node2:8443
 
   node3:
+    secrets: [.truststore]
     volumes: ["${TLS_DIRECTORY:-./tls}:/run/tls:ro,z"]
     ports: ["${BIND:-127.0.0.1}:${NODE3_TLS_PORT:-8445}:8443"]
     environment:

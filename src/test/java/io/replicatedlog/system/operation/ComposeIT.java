@@ -158,11 +158,11 @@ public class ComposeIT {
     @Test
     void shouldElectANewPrimaryAfterAKill() {
         Container other = secondaries.get(0);
-        primary.podman("kill");
+        primary.tell("kill");
         try {
             other.awaitAppend("without the primary", 2);
         } finally {
-            primary.podman("start");
+            primary.tell("start");
             primary.awaitReady();
         }
 
@@ -180,11 +180,11 @@ public class ComposeIT {
         }
 
         private Container(String service, String url) {
-            this(System.getProperty("compose.project") + "_" + service + "_1", url, new LogClient(url, LIMIT));
+            this(System.getProperty("compose." + service + ".container"), url, new LogClient(url, LIMIT));
         }
 
-        private void podman(String command) {
-            Command.run("podman", command, name);
+        private void tell(String command) {
+            Command.run(System.getProperty("compose.engine"), command, name);
         }
 
         private void awaitReady() {
