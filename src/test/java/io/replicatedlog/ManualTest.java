@@ -86,6 +86,7 @@ class ManualTest {
                         "replicated-log-" + version + ".jar",
                         "replicated-log-" + version + ".tgz");
         assertThat(text("docs/develop/java-client.md")).contains("<version>" + version + "<", "starter:" + version);
+        assertThat(text("docs/develop/testing.md")).contains("<version>" + version + "<");
         for (String service : List.of("orders", "billing", "shipping")) {
             assertThat(text("examples/services/" + service + "/pom.xml"))
                     .contains("<replicated-log.version>" + version + "<");

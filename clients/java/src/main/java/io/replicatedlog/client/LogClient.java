@@ -274,7 +274,7 @@ public class LogClient implements AutoCloseable {
 
     /**
      * Erases the messages that a stream, or all streams with a prefix, have so far. This cannot be undone, and needs the role
-     * {@code log-admin}. The call does not wait for pending appends of this client.
+     * {@code log-eraser} or {@code log-admin}. The erasure keeps its place among this client's appends.
      *
      * <pre>{@code
      * log.erase("customer-17", "request 4711");

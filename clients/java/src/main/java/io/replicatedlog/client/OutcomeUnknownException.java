@@ -7,8 +7,8 @@ import java.util.OptionalLong;
  * after the message had been sent and before enough nodes had confirmed it. The log stores the message once or not at
  * all, and possibly later, after messages that are appended next.
  *
- * <p>Read the log to find out. If the message had its {@linkplain AppendOptions#key own key}, the application can also
- * append the message again.
+ * <p>If the message had its {@linkplain AppendOptions#key own key}, append it again. Otherwise no retry is safe, even if a read
+ * does not find the message yet.
  */
 public final class OutcomeUnknownException extends LogException {
     private static final long serialVersionUID = 1L;
