@@ -56,8 +56,9 @@ USER 1001
 RUN java -XX:+UseSerialGC -cp /opt/replicated-log io.replicatedlog.cli.node.CacheBuild /opt/ol/wlp || echo "The image has no caches"
 
 # What runs is what was built: files are not watched.
+# Liberty sometimes fails to cancel its startup check, which by default then runs ten times a second for ever.
 ENV UPDATE_TRIGGER=disabled WLP_OUTPUT_DIR=/opt/ol/wlp/output LOG_DIR=/logs REPLICATEDLOG_DATA_DIRECTORY=/data \
-    MP_HEALTH_CHECK_INTERVAL=3s REPLICATEDLOG_DEV_HOST=0.0.0.0
+    MP_HEALTH_CHECK_INTERVAL=3s MP_HEALTH_STARTUP_CHECK_INTERVAL=2s REPLICATEDLOG_DEV_HOST=0.0.0.0
 VOLUME /data
 EXPOSE 8080 8443
 HEALTHCHECK --interval=5s --timeout=6s --start-period=180s CMD ["node-is-ready", "--serving"]

@@ -1,7 +1,6 @@
 package io.replicatedlog.protocol;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.logging.Level.WARNING;
 
 import jakarta.ws.rs.client.ClientRequestContext;
 import jakarta.ws.rs.client.ClientRequestFilter;
@@ -48,7 +47,7 @@ public final class IdleConnections implements ClientRequestFilter {
         } catch (ReflectiveOperationException e) {
             if (!HAS_FAILED.getAndSet(true)) {
                 LOG.warning("Cannot close idle connections on this version of Open Liberty;"
-                                + " a firewall between nodes must keep them for 75 s (" + e + ")");
+                        + " a firewall between nodes must keep them for 75 s (" + e + ")");
             }
         }
     }
