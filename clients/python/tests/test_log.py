@@ -2,6 +2,7 @@
 
 import asyncio
 import collections
+import contextvars
 import dataclasses
 import enum
 import http.server
@@ -124,6 +125,45 @@ def test_a_slow_handler_keeps_its_lease(log):
         instance.join()
 
     assert seen == ["slow"]
+
+
+def test_one_thread_renews_for_all_entries_and_ends_with_the_consumer(log):
+    log.append_all({"a": range(50)})
+    before, seen = set(threading.enumerate()), set()
+
+    def handle(entry):
+        seen.update(set(threading.enumerate()) - before)
+        if entry.data == 49:
+            raise KeyboardInterrupt
+
+    with pytest.raises(KeyboardInterrupt):
+        log.consume("c", "a", handle)
+
+    assert [(thread.name, thread.is_alive()) for thread in seen] == [("replicated-log-lease", False)]
+    assert next(log.read_newest("consumer:c")).data == {"streams": "a", "next": 49, "generation": 0}
+
+
+def test_each_async_handler_has_its_own_task_and_context_and_keeps_the_lease(log):
+    log.append_all({"a": ["quick", "slow"]})
+    tenant, seen = contextvars.ContextVar("tenant", default=None), {}
+
+    async def main():
+        stop = asyncio.Event()
+
+        async def handle(entry):
+            seen[asyncio.current_task()] = tenant.get()
+            tenant.set(entry.data)
+            if entry.data == "slow":
+                async for position in client.follow("consumer:c"):
+                    if position.data["serial"] > 3:
+                        return stop.set()
+
+        async with AsyncLog.from_env() as client:
+            await asyncio.wait_for(client.consume("c", "a", handle, lease=1, stop=stop), 60)
+
+    asyncio.run(main())
+
+    assert list(seen.values()) == [None, None]
 
 
 def test_a_cancelled_consumer_releases_its_name_and_keeps_its_entry(log):

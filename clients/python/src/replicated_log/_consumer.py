@@ -1,6 +1,5 @@
 """One instance of a consumer. docs/develop/http-consumers.md has the rules, and the format of a position."""
 
-import inspect
 import math
 import os
 import re
@@ -11,6 +10,7 @@ import uuid
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from types import AsyncGeneratorType, GeneratorType
 from typing import Any, Literal
 
 from ._appends import append_alone
@@ -323,8 +323,9 @@ class Consumer:
 
     def _reads(self, stream: str) -> bool:
         """A consumer reads the streams of consumers only if it asks for them, and never its own."""
-        kinds = [kind for kind in ("consumer:", "failed:") if stream.startswith(kind)]
-        return stream not in (self._own, self._failed) and all(self._streams.startswith(kind) for kind in kinds)
+        if not stream.startswith(("consumer:", "failed:")):
+            return True
+        return stream not in (self._own, self._failed) and self._streams.startswith(stream.partition(":")[0] + ":")
 
     # --- entries
 
@@ -484,7 +485,7 @@ class Consumer:
         self._call = (entry.offset, begun)
         try:
             result = yield Call(self._handler, delivery, self._renew, self._lease / 6)
-            if inspect.isgenerator(result) or inspect.isasyncgen(result):
+            if isinstance(result, (GeneratorType, AsyncGeneratorType)):
                 raise WrongFunctionError("A handler must not be a generator")
         except WrongFunctionError:
             raise

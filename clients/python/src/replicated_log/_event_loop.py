@@ -222,9 +222,11 @@ class EventLoop:
             return result
         running = asyncio.ensure_future(result)
         try:
-            while call.meanwhile is not None and not (await asyncio.wait([running], timeout=call.seconds))[0]:
-                await self.run(call.meanwhile())
-            await asyncio.wait([running])
+            await asyncio.sleep(0)  # a function that does not wait is done by then, and needs no timer
+            while not running.done():
+                await asyncio.wait([running], timeout=call.seconds or None)
+                if call.meanwhile is not None and not running.done():
+                    await self.run(call.meanwhile())
             if running.cancelled():  # not this task, so it counts as a failure of the function
                 raise RuntimeError("The function has ended with a CancelledError")
             return running.result()

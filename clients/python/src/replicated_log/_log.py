@@ -227,7 +227,7 @@ class Log:
         if inspect.iscoroutinefunction(handler):
             raise TypeError("An async function needs AsyncLog")
         options = Options(attempts, lease, pause_after, start, erasures, position_period)
-        self._here().run(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
+        self._here().consume(Consumer(self._calls, name, streams, handler, options, self._is_stopped(stop)).run())
 
     def close(self) -> None:
         """Closes the connections, once the waiting appends and erasures are done. Running consumers end."""

@@ -4,12 +4,14 @@ import inspect
 import threading
 import time
 from collections.abc import Callable
+from contextlib import closing
 from typing import Any, cast
 
 import httpx
 
 from . import _settings
 from ._appends import AppendQueue, Pending, append_alone
+from ._lease_thread import LeaseThread
 from ._nodes import Nodes
 from ._steps import Call, Emit, Enqueue, Pause, Send, Step, Steps, T, Turn, WrongFunctionError
 from ._types import Appended
@@ -30,6 +32,10 @@ class Threads:
 
     def run(self, steps: Steps[T]) -> T:
         return cast(T, self.advance(steps))
+
+    def consume(self, steps: Steps[None]) -> None:
+        with closing(LeaseThread(self.run)) as lease:
+            self.advance(steps, lambda step: _finished(lease.call(step)) if isinstance(step, Call) else self._carry_out(step))
 
     def advance(self, steps: Steps[T], carry_out: Callable[[Any], Any] | None = None) -> T | Emit:
         """Carries steps out until they end, or have results for the caller."""
@@ -54,7 +60,7 @@ class Threads:
             return self._turns.release if self._turns.acquire(timeout=max(0, step.seconds)) else None
         if isinstance(step, Enqueue):
             return self.append(step.append)
-        return self._call(step) if isinstance(step, Call) else self._send(step.request)
+        return _finished(step.function(step.argument)) if isinstance(step, Call) else self._send(step.request)
 
     def append(self, append: Pending) -> Appended:
         thread = threading.get_ident()
@@ -134,25 +140,9 @@ class Threads:
         if self._nodes.is_closed and not self._requests and not self._appending:
             self.http.close()
 
-    def _call(self, call: Call) -> Any:
-        """The function runs on the caller's thread, where its database connection and Ctrl-C are."""
-        result = call.function(call.argument) if call.meanwhile is None else self._call_beside(call, call.meanwhile)
-        if inspect.iscoroutine(result):  # or the entry would count as handled
-            result.close()
-            raise WrongFunctionError("An async function needs AsyncLog")
-        return result
 
-    def _call_beside(self, call: Call, steps: Callable[[], Steps[None]]) -> Any:
-        done = threading.Event()
-
-        def meanwhile() -> None:
-            while not done.wait(call.seconds):
-                self.run(steps())
-
-        beside = threading.Thread(target=meanwhile, name="replicated-log-lease", daemon=True)
-        beside.start()
-        try:
-            return call.function(call.argument)
-        finally:
-            done.set()
-            beside.join()
+def _finished(result: T) -> T:
+    if inspect.iscoroutine(result):  # or the entry would count as handled
+        result.close()
+        raise WrongFunctionError("An async function needs AsyncLog")
+    return result
