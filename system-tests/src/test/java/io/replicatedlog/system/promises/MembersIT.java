@@ -108,8 +108,13 @@ class MembersIT {
                 .until(() -> dead.log().contains("is not among the members of the log"));
         assertThat(Probes.getsClients(dead)).isFalse();
         assertThat(dead.client().append("not here", 1).status()).isEqualTo(503);
-        assertThat(state(add(any, dead.url()))).isIn("learner", "member");
+        // As for a machine that is gone for good: a node joins while one of three members is dead.
+        LibertyNode leader = cluster.awaitLeader();
+        fourth.kill();
+        assertThat(state(add(leader.client(), dead.url()))).isIn("learner", "member");
         awaitMember(dead);
+        assertThat(leader.client().append("by three of four", 3).status()).isEqualTo(200);
+        awaitMember(fourth.launch().awaitReady());
         assertThat(any.append("by four again", 4).status()).isEqualTo(200);
     }
 
