@@ -55,6 +55,23 @@ class ClientsBenchmark {
     }
 
     @Test
+    void shouldMeasureABacklogBesideAPlainRead() {
+        try (LibertyCluster cluster = LibertyCluster.start("bench-backlog", 2, LibertyCluster.NO_OPTIONS)) {
+            new Program(
+                            Program.python(),
+                            "-B",
+                            "system-tests/programs/benchmarks/backlog.py",
+                            BURST,
+                            Integer.toString(ROUNDS))
+                    .with("PYTHONPATH", "clients/python/src")
+                    .with("REPLICATEDLOG_URL", cluster.primary().url())
+                    .output()
+                    .lines()
+                    .forEach(line -> say("Python, %s", line));
+        }
+    }
+
+    @Test
     void shouldMeasureBothClients() throws Exception {
         try (LibertyCluster cluster = LibertyCluster.start("bench-clients", 2, LibertyCluster.NO_OPTIONS)) {
             for (int i = 0; i < 100; i++) {

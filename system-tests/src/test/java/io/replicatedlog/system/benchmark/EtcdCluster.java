@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Command;
+import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.Pause;
@@ -13,12 +14,15 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
 
 /** Three nodes of etcd with default settings, for comparison. Closing the cluster ends their processes. */
 final class EtcdCluster implements Contender {
@@ -27,17 +31,41 @@ final class EtcdCluster implements Contender {
     private static final String PUT = "{\"key\":\"eA==\",\"value\":\""
             + Base64.getEncoder().encodeToString("x".repeat(100).getBytes(UTF_8)) + "\"}";
 
-    private final List<LogClient> impatient = IntStream.range(0, NODES)
-            .mapToObj(node -> new LogClient(client(node), Duration.ofMillis(50)))
-            .toList();
+    private final String scheme;
+    private final Optional<SSLContext> trust;
+    private final List<LogClient> impatient;
     private final Path directory;
     private final List<Process> processes = new ArrayList<>();
 
     EtcdCluster() throws IOException {
+        this(false);
+    }
+
+    /** @param hasTls for clients, with a certificate like that of a node, and between the members */
+    EtcdCluster(boolean hasTls) throws IOException {
         directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), "etcd");
+        scheme = hasTls ? "https" : "http";
+        trust = hasTls ? Optional.of(certify()) : Optional.empty();
+        impatient = IntStream.range(0, NODES)
+                .mapToObj(node -> caller(node, Duration.ofMillis(50)))
+                .toList();
         for (int node = 0; node < NODES; node++) {
             processes.add(start(node, "new"));
         }
+    }
+
+    private SSLContext certify() throws IOException {
+        try {
+            return KeyStores.trusting(KeyStores.ofInit(directory.resolve("init"), List.of("https://127.0.0.1:8443"))
+                    .trust());
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e);
+        }
+    }
+
+    private LogClient caller(int node, Duration timeout) {
+        LogClient plain = new LogClient(client(node), timeout);
+        return trust.map(plain::with).orElse(plain);
     }
 
     private Process start(int node, String state) throws IOException {
@@ -55,6 +83,11 @@ final class EtcdCluster implements Contender {
                 "--initial-advertise-peer-urls=" + peer(node),
                 "--initial-cluster=" + all,
                 "--initial-cluster-state=" + state));
+        if (trust.isPresent()) {
+            Path files = directory.resolve("init/127.0.0.1");
+            command.addAll(List.of(
+                    "--cert-file=" + files + "/node.pem", "--key-file=" + files + "/node.key", "--peer-auto-tls"));
+        }
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
@@ -62,18 +95,18 @@ final class EtcdCluster implements Contender {
                 .start();
     }
 
-    private static String client(int node) {
-        return "http://127.0.0.1:" + (FIRST_PORT + 2 * node);
+    private String client(int node) {
+        return scheme + "://127.0.0.1:" + (FIRST_PORT + 2 * node);
     }
 
-    private static String peer(int node) {
-        return "http://127.0.0.1:" + (FIRST_PORT + 2 * node + 1);
+    private String peer(int node) {
+        return scheme + "://127.0.0.1:" + (FIRST_PORT + 2 * node + 1);
     }
 
     void awaitPuts() {
         await("every node accepts a put")
                 .atMost(Duration.ofSeconds(60))
-                .until(() -> IntStream.range(0, NODES).allMatch(EtcdCluster::put));
+                .until(() -> IntStream.range(0, NODES).allMatch(this::put));
     }
 
     /** Puts values of 100 B on the leader, through its HTTP gateway. */
@@ -143,10 +176,7 @@ final class EtcdCluster implements Contender {
 
     @Override
     public int leader() {
-        return IntStream.range(0, NODES)
-                .filter(EtcdCluster::isLeader)
-                .findFirst()
-                .orElseThrow();
+        return IntStream.range(0, NODES).filter(this::isLeader).findFirst().orElseThrow();
     }
 
     /**
@@ -175,15 +205,15 @@ final class EtcdCluster implements Contender {
         return gap;
     }
 
-    private static boolean isLeader(int node) {
+    private boolean isLeader(int node) {
         Answer status = post(node, "/v3/maintenance/status", "{}");
         return status.json()
                 .getString("leader")
                 .equals(status.json().getJsonObject("header").getString("member_id"));
     }
 
-    private static boolean put(int node) {
-        return put(new LogClient(client(node), Duration.ofSeconds(2)));
+    private boolean put(int node) {
+        return put(caller(node, Duration.ofSeconds(2)));
     }
 
     private static boolean put(LogClient node) {
@@ -194,8 +224,8 @@ final class EtcdCluster implements Contender {
         }
     }
 
-    private static Answer post(int node, String path, String json) {
-        return new LogClient(client(node), Duration.ofSeconds(2)).post(path, json);
+    private Answer post(int node, String path, String json) {
+        return caller(node, Duration.ofSeconds(2)).post(path, json);
     }
 
     @Override

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 /**
  * Measures three nodes of the jar without options, beside three of the last release and three of etcd. Not a test: only
  * {@code ./lab shipped} runs it. {@code -Dbench.otherJar=FILE} names the last release's jar, which is otherwise built from its commit.
- * {@code -Dbench.skipLastCold=true} measures that release only on warm nodes.
+ * {@code -Dbench.skipLastCold=true} measures that release only on warm nodes, and {@code -Dbench.systems=REGEX} selects among
+ * the new ones.
  */
 class ShippedBenchmark {
 
@@ -59,6 +60,7 @@ class ShippedBenchmark {
     void shouldMeasureNewNodes() throws Exception {
         Map<String, Callable<Contender>> systems = new LinkedHashMap<>();
         systems.put(ETCD, EtcdCluster::new);
+        systems.put(ETCD + ", TLS", () -> new EtcdCluster(true));
         systems.put(PRESENT, () -> new ShippedCluster(JAR, false));
         systems.put(PRESENT + ", TLS and tokens", () -> new ShippedCluster(JAR, true));
         if (!Boolean.getBoolean("bench.skipLastCold")) {
@@ -66,6 +68,7 @@ class ShippedBenchmark {
             systems.put(LAST, () -> new ShippedCluster(last, false));
             systems.put(LAST + ", TLS and tokens", () -> new ShippedCluster(last, true));
         }
+        systems.keySet().removeIf(name -> !name.matches(System.getProperty("bench.systems", ".*")));
         for (int start = 0; start < STARTS; start++) {
             for (Map.Entry<String, Callable<Contender>> system : systems.entrySet()) {
                 try (Contender nodes = system.getValue().call()) {

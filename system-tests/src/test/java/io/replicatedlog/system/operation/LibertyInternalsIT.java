@@ -49,9 +49,14 @@ class LibertyInternalsIT {
             assertThat(node.client().messages().size())
                     .as("JSON has no such limit")
                     .isEqualTo(40);
-            node.client().post("/api/v1/cluster/nodes", "{\"url\":\"" + node.url().replace("127.0.0.1", "localhost") + "\"}"); // for a call between nodes
+            node.client()
+                    .post(
+                            "/api/v1/cluster/nodes",
+                            "{\"url\":\"" + node.url().replace("127.0.0.1", "localhost")
+                                    + "\"}"); // for a call between nodes
             await().until(() -> node.log().contains("Cannot close idle connections"));
-            assertThat(node.log()).containsOnlyOnce("Cannot close idle connections")
+            assertThat(node.log())
+                    .containsOnlyOnce("Cannot close idle connections")
                     .containsOnlyOnce("Cannot add threads")
                     .containsOnlyOnce("cannot break connections")
                     .containsOnlyOnce("starts without its caches")
