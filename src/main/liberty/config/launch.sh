@@ -3,9 +3,10 @@
 
 # Relative paths start at the directory of the command. The application resolves its data directory itself.
 export COMMAND_DIRECTORY="$PWD"
+[ -n "${REPLICATEDLOG_DATA_DIRECTORY-}" ] || unset REPLICATEDLOG_DATA_DIRECTORY
 
 # An empty variable means the default, but it would override the one in server.xml.
-for setting in REPLICATEDLOG_DATA_DIRECTORY HTTP_MAX_CONNECTIONS LOG_FORMAT LOG_LEVEL LOG_TRACE ACCESS_LOG; do
+for setting in HTTP_MAX_CONNECTIONS LOG_FORMAT LOG_LEVEL LOG_TRACE ACCESS_LOG; do
   eval "[ -n \"\${$setting-}\" ] || unset $setting"
 done
 
