@@ -189,6 +189,51 @@ def test_a_cancelled_consumer_releases_its_name_and_keeps_its_entry(log):
     assert next(log.read_newest("consumer:c")).data == {"streams": "a", "next": 1, "generation": 0}
 
 
+def test_a_cancelled_handler_keeps_the_lease_while_it_cleans_up(log, caplog):
+    log.append("a", "hangs")
+
+    async def main():
+        async def renewals():
+            async for position in client.follow("consumer:c"):
+                if position.data["serial"] > 3:
+                    raise ValueError("renewed during the cleanup")
+
+        async def handle(entry):
+            task.cancel()
+            try:
+                await asyncio.Event().wait()
+            finally:
+                await asyncio.wait_for(renewals(), 20)
+
+        async with AsyncLog.from_env() as client:
+            task = asyncio.create_task(client.consume("c", "a", handle, lease=1))
+            with pytest.raises(asyncio.CancelledError):
+                await task
+
+    asyncio.run(main())
+
+    assert [str(record.exc_info[1]) for record in caplog.records if "being cancelled" in record.message] == [
+        "renewed during the cleanup"
+    ]
+    assert next(log.read_newest("consumer:c")).data == {"streams": "a", "next": 0, "generation": 0}
+
+
+def test_warns_of_a_failed_renewal(log, caplog):
+    log.append("a", "slow")
+    stop = threading.Event()
+
+    def handle(entry):
+        log.append("consumer:c", {"streams": "a", "next": 1, "generation": 1})
+        deadline = time.monotonic() + 20
+        while "failed to renew" not in caplog.text and time.monotonic() < deadline:
+            time.sleep(0.05)
+        stop.set()
+
+    log.consume("c", "a", handle, lease=1, stop=stop)
+
+    assert caplog.text.count("failed to renew") == 1
+
+
 def test_an_async_handler_is_not_taken_for_done(log):
     async def handle(entry):
         pass

@@ -283,6 +283,7 @@ class Consumer:
                 yield from self._store()
             except LogError as error:
                 self._interruption = error
+                LOGGER.warning("Consumer %s failed to renew its lease, so its entry may be repeated: %s", self._name, error)
 
     # --- ownership
 

@@ -223,13 +223,18 @@ class EventLoop:
         running = asyncio.ensure_future(result)
         try:
             await asyncio.sleep(0)  # a function that does not wait is done by then, and needs no timer
-            while not running.done():
-                await asyncio.wait([running], timeout=call.seconds or None)
-                if call.meanwhile is not None and not running.done():
-                    await self.run(call.meanwhile())
+            await self._wait_for(running, call)
             if running.cancelled():  # not this task, so it counts as a failure of the function
                 raise RuntimeError("The function has ended with a CancelledError")
             return running.result()
         finally:
             if running.cancel():
-                await asyncio.wait([running])  # the name is released only when the handler has ended
+                await self._wait_for(running, call)  # the lease is kept until the handler has ended
+                if not running.cancelled() and (error := running.exception()) is not None:
+                    LOGGER.warning("A function failed while it was being cancelled", exc_info=error)
+
+    async def _wait_for(self, running: "asyncio.Future[Any]", call: Call) -> None:
+        while not running.done():
+            await asyncio.wait([running], timeout=call.seconds or None)
+            if call.meanwhile is not None and not running.done():
+                await self.run(call.meanwhile())
