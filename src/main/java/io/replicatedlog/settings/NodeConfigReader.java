@@ -379,7 +379,7 @@ public final class NodeConfigReader {
 
     private Path dataDirectory() {
         String property = DataPlace.PROPERTY;
-        String value = value(property, "data").strip();
+        String value = value(property).orElse("data").strip();
         try {
             if (!value.isEmpty()) {
                 return DataPlace.of(Path.of(value), launch);
