@@ -21,37 +21,12 @@ export KUBECONFIG=$work/kubeconfig CONTAINERD_ADDRESS=$work/containerd.sock CONT
 export KUBECACHEDIR=$work/cache KUBERC=off
 unset {http,https,all}_proxy {HTTP,HTTPS,ALL}_PROXY KUBERNETES_MASTER
 
-die() { echo "$*" >&2; exit 1; }
-
-# The number of the first process inside, while the process that `up` started lives.
-first_process() {
-  local parent
-  parent=$(cat "$work/pid" 2>/dev/null) && grep -qsF "$work" "/proc/$parent/cmdline" && pgrep -P "$parent"
-}
-
-run() {
-  local pid
-  pid=$(first_process) || die "no cluster runs in $work"
-  nsenter --target "$pid" --net --mount --pid --uts env --chdir="$PWD" "$@"
-}
-
-# await COMMAND...: until it succeeds, for three minutes at most
-await() {
-  local deadline=$((SECONDS + 180))
-  until "$@" >/dev/null 2>&1; do
-    ((SECONDS < deadline)) || die "gave up waiting for: $*; see $work/log"
-    sleep 1
-  done
-}
-
-start() { "$@" >"$work/log/$1.log" 2>&1 & }
+# shellcheck source=scripts/namespaces.sh
+. "$(dirname "$(realpath "$0")")/namespaces.sh"
 
 isolate() {
   hostname node
-  # The kubelet and kube-proxy tune the kernel. Only the settings of this network namespace stay writable.
-  mount --bind /proc/sys /proc/sys
-  mount --bind /proc/sys/net /proc/sys/net
-  mount -o remount,bind,ro /proc/sys
+  protect_kernel_settings
   mount -o remount,bind,ro /sys
   # The kubelet insists on these values, so it reads them from plain files.
   for setting in vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1 \
@@ -157,7 +132,6 @@ END
   done | kubectl create -f -
 }
 
-# The first process inside. When it ends, the kernel ends all others, and with them the mounts and the network.
 serve() {
   cd "$work"
   isolate
@@ -201,24 +175,7 @@ up() {
   mkdir -m 700 "$work"
   mkdir "$work"/{cni,lib,log}
   for hierarchy in /sys/fs/cgroup/*/; do mkdir -p "$hierarchy$cgroup"; done
-  setsid unshare --net --mount --uts --pid --fork --kill-child --mount-proc "$BASH" "$(realpath "$0")" serve "$work" \
-    </dev/null >"$work/log/up.log" 2>&1 &
-  echo $! >"$work/pid"
-  until [ -e "$work/ready" ]; do
-    kill -0 $! 2>/dev/null || die "$(tail "$work/log/up.log")"
-    sleep 1
-  done
-}
-
-down() {
-  local pid
-  [ -e "$work/pid" ] || die "$work is not the directory of a cluster"
-  if pid=$(first_process); then
-    kill -KILL "$pid"
-    await test ! -e "/proc/$pid"
-  fi
-  find /sys/fs/cgroup/*/"$cgroup" -depth -type d -delete 2>/dev/null || true
-  rm -rf --one-file-system "$work"
+  launch
 }
 
 case ${1:-} in
