@@ -129,8 +129,8 @@ class ClientIT {
         await("all secondaries follow the primary")
                 .atMost(SOON)
                 .until(() -> cluster.leader()
-                        .filter(leader -> leader.client().secondaries().stream()
-                                .allMatch(seen ->
+                        .filter(leader -> leader.client()
+                                .leadsAll(seen ->
                                         "HEALTHY".equals(seen.get("health")) && (Long) seen.get("lag") < PROGRESS))
                         .isPresent());
         return cluster.awaitLeader();
