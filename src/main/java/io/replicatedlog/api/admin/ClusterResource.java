@@ -6,7 +6,6 @@ import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LimitedRoles;
 import io.replicatedlog.api.LimitedRoles.Scope;
 import io.replicatedlog.api.ProblemMapper;
-import io.replicatedlog.election.Leadership;
 import io.replicatedlog.http.RequestBodies;
 import io.replicatedlog.http.Shutdown;
 import jakarta.annotation.security.RolesAllowed;
@@ -37,9 +36,6 @@ import java.util.concurrent.CompletionStage;
 public class ClusterResource {
 
     @Inject
-    private Leadership leadership;
-
-    @Inject
     private ClusterState state;
 
     @Inject
@@ -67,8 +63,7 @@ public class ClusterResource {
     }
 
     private Response state(Caller caller) {
-        boolean leads = leadership.role() == Leadership.Role.PRIMARY;
-        return Response.ok(leads ? state.primary(caller) : state.secondary(caller), MediaType.APPLICATION_JSON_TYPE)
+        return Response.ok(state.current(caller), MediaType.APPLICATION_JSON_TYPE)
                 .build();
     }
 

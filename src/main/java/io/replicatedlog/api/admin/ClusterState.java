@@ -88,13 +88,19 @@ class ClusterState {
     @Inject
     private IdentityStore identity;
 
-    PrimaryDocument primary(Caller caller) {
+    /** Reads the role once: clients tell by it which fields to expect, and an election can change it at any moment. */
+    Object current(Caller caller) {
+        Leadership.Role role = leadership.role();
+        return role == Leadership.Role.PRIMARY ? primary(caller) : secondary(role, caller);
+    }
+
+    private PrimaryDocument primary(Caller caller) {
         Optional<ChangeDocument> leading = leading();
         Optional<Epoch> currentEpoch =
                 log.currentEpoch().or(() -> identity.load().currentEpoch());
         int nodes = log.members().map(members -> members.list().size()).orElse(1);
         return new PrimaryDocument(
-                leadership.role().name(),
+                Leadership.Role.PRIMARY.name(),
                 config.url(),
                 identity.load().node().toString(),
                 ProductVersion.TEXT,
@@ -214,13 +220,13 @@ class ClusterState {
         return ReadOnlyMode.name(readOnlyMode.reason().isPresent());
     }
 
-    SecondaryDocument secondary(Caller caller) {
+    private SecondaryDocument secondary(Leadership.Role role, Caller caller) {
         Replica.Status status = replica.status();
         Identity known = identity.load();
         Optional<ChangeDocument> leading = leading();
         boolean isLed = leading.isPresent();
         return new SecondaryDocument(
-                leadership.role().name(),
+                role.name(),
                 config.url(),
                 known.node().toString(),
                 ProductVersion.TEXT,
