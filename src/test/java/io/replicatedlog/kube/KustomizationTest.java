@@ -481,7 +481,7 @@ class KustomizationTest {
     @Test
     void shouldLeaveACommandRoomForItsHeapAndForJava() throws Exception {
         long needed = 128L << 20;
-        int percent = Integer.parseInt(Files.readString(Path.of("container", "replicated-log"))
+        int percent = Integer.parseInt(Files.readString(Path.of("distribution/container/replicated-log"))
                 .replaceFirst("(?s).*MaxRAMPercentage=(\\d+).*", "$1"));
         Container command =
                 podOf(render(DATABASES), OUTBOX).getSpec().getContainers().get(0);
