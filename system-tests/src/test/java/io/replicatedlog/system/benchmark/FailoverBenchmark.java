@@ -104,10 +104,7 @@ class FailoverBenchmark {
     }
 
     private static void promote(LibertyNode node) {
-        assertThat(node.client()
-                        .post("/api/v1/cluster/primary", "{\"node\":\"" + node.url() + "\"}")
-                        .status())
-                .isEqualTo(200);
+        assertThat(node.client().promote(node.url()).status()).isEqualTo(200);
     }
 
     /** @param fault receives the primary, and the node that the writers call; {@code null} cuts the primary off */

@@ -141,9 +141,6 @@ class ClientIT {
                 .filter(node -> node != leader)
                 .findFirst()
                 .orElseThrow();
-        assertThat(next.client()
-                        .post("/api/v1/cluster/primary", "{\"node\":\"" + next.url() + "\"}")
-                        .status())
-                .isEqualTo(200);
+        assertThat(next.client().promote(next.url()).status()).isEqualTo(200);
     }
 }

@@ -152,7 +152,8 @@ class FailoverIT {
         LibertyNode before = leader();
         LibertyNode next = other(before);
         assertUnnoticed(
-                before, () -> assertThat(promote(before, next.url()).status()).isEqualTo(200));
+                before,
+                () -> assertThat(before.client().promote(next.url()).status()).isEqualTo(200));
     }
 
     private static void assertUnnoticed(LibertyNode asked, Runnable fault, Load beside) {
@@ -221,21 +222,17 @@ class FailoverIT {
         LibertyNode next = other(before);
         LibertyNode third = third(before, next);
 
-        LogClient.Answer promoted = promote(third, next.url());
+        LogClient.Answer promoted = third.client().promote(next.url());
 
         assertThat(promoted.status()).as(promoted.body()).isEqualTo(200);
         assertThat(promoted.json().getString("primary")).isEqualTo(next.url());
         assertThat(leader()).isEqualTo(next);
         assertThat(third.client().append("after the transfer", 3).status()).isEqualTo(200);
-        assertThat(promote(third, "http://127.0.0.1:1").status()).isEqualTo(404);
-        assertThat(promote(third, "nobody").status()).isEqualTo(404);
+        assertThat(third.client().promote("http://127.0.0.1:1").status()).isEqualTo(404);
+        assertThat(third.client().promote("nobody").status()).isEqualTo(404);
         assertThat(third.client().post("/api/v1/cluster/primary", "{}").status())
                 .isEqualTo(400);
         assertThat(leader()).isEqualTo(next);
-    }
-
-    private static LogClient.Answer promote(LibertyNode asked, String url) {
-        return asked.client().post("/api/v1/cluster/primary", "{\"node\":\"" + url + "\"}");
     }
 
     @Test
@@ -267,7 +264,7 @@ class FailoverIT {
 
         dead.kill();
 
-        await().atMost(SOON).until(() -> promote(asked, dead.url()).status() == 409);
+        await().atMost(SOON).until(() -> asked.client().promote(dead.url()).status() == 409);
         assertThat(leader()).isEqualTo(alone);
 
         asked.kill();

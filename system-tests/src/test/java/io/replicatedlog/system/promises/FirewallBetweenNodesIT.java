@@ -92,7 +92,7 @@ class FirewallBetweenNodesIT {
     }
 
     private static void handOverTo(Member next) {
-        assertSucceeded(next.admin().post("/api/v1/cluster/primary", "{\"node\":\"" + url(next) + "\"}"));
+        assertSucceeded(next.admin().promote(url(next)));
         assertThat(cluster.awaitPrimary()).isEqualTo(next);
     }
 

@@ -44,8 +44,7 @@ class RoleChangesIT {
                 nodes.forEach(node -> readers.add(threads.submit(() -> shapesAt(node))));
             }
             for (int i = 0; i < TRANSFERS; i++) {
-                String body = "{\"node\":\"" + nodes.get(i % nodes.size()).url() + "\"}";
-                nodes.get(0).client().post("/api/v1/cluster/primary", body);
+                nodes.get(0).client().promote(nodes.get(i % nodes.size()).url());
             }
             isOver.set(true);
             for (Future<Set<Shape>> reader : readers) {

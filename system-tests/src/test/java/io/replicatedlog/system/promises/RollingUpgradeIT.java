@@ -259,11 +259,7 @@ class RollingUpgradeIT {
 
     /** Makes a node the primary, and checks that the secondary follows it and forwards appends. */
     private void assertBecomesPrimary(LibertyNode primary, LibertyNode secondary) {
-        assertThat(secondary
-                        .client()
-                        .post("/api/v1/cluster/primary", "{\"node\":\"" + primary.url() + "\"}")
-                        .status())
-                .isEqualTo(200);
+        assertThat(secondary.client().promote(primary.url()).status()).isEqualTo(200);
         awaitAppends(primary, secondary);
         for (LibertyNode node : List.of(primary, secondary)) {
             String message = node.name() + ", with the primary " + primary.name();

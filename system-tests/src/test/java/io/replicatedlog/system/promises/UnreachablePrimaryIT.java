@@ -58,11 +58,7 @@ class UnreachablePrimaryIT {
         link(manual.url()).hold(true);
         await().atMost(SOON).until(() -> automatic.log().contains("Cannot call the primary"));
         assertThat(manual.leads()).isTrue();
-        Answer promoted = automatic
-                .client()
-                .post(
-                        "/api/v1/cluster/primary",
-                        "{\"node\":\"" + link(automatic.url()).url() + "\"}");
+        Answer promoted = automatic.client().promote(link(automatic.url()).url());
         assertThat(promoted.status()).as(promoted.body()).isEqualTo(200);
         link(manual.url()).hold(false);
         await().atMost(SOON).until(() -> !manual.leads());

@@ -170,7 +170,7 @@ class ProtectedStartIT {
                 .map(path -> RawHttp.get(node, path, "Authorization: Bearer " + token + "\r\n"));
         Stream<LogClient.Answer> changes = Stream.of(
                 client.post("/api/v1/append", "{"),
-                client.post("/api/v1/cluster/primary", "{\"node\":\"" + url + "\"}"),
+                client.promote(url),
                 client.post("/api/v1/cluster/nodes", "{\"url\":\"" + url + "\"}"));
         return Stream.concat(reads, changes.map(LogClient.Answer::toString));
     }

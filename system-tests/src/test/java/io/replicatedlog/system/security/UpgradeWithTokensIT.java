@@ -44,9 +44,7 @@ class UpgradeWithTokensIT {
             assertThat(old.client().with(limited).get("/api/v1/streams/order-1").status())
                     .isEqualTo(403);
 
-            assertThat(admin.post("/api/v1/cluster/primary", "{\"node\":\"" + updated.url() + "\"}")
-                            .status())
-                    .isEqualTo(200);
+            assertThat(admin.promote(updated.url()).status()).isEqualTo(200);
             awaitAppend(old, unlimited, "through the old secondary");
             assertThat(List.of(append(old, "order-1"), append(updated, "salary-1"), append(updated, "order-1")))
                     .containsExactly(403, 403, 200);
@@ -82,9 +80,7 @@ class UpgradeWithTokensIT {
             await().atMost(Duration.ofMinutes(1)).until(() -> old.log().contains("records of version 3"));
 
             assertLimits(release, old, updated);
-            assertThat(admin.post("/api/v1/cluster/primary", "{\"node\":\"" + updated.url() + "\"}")
-                            .status())
-                    .isEqualTo(200);
+            assertThat(admin.promote(updated.url()).status()).isEqualTo(200);
             assertLimits(release, updated, old);
             upgrade(old);
             awaitAppend(old, limited, "upgraded");
