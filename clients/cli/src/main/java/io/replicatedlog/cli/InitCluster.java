@@ -63,7 +63,10 @@ final class InitCluster implements Callable<Integer> {
             throw misuse("Give one of --nodes, --add and --renew");
         }
         ClusterFiles files = new ClusterFiles(directory, parsed(moreHosts, NodeAddress::parseHost));
-        shell.ending().reached("each file is whole or unchanged; repeat the command, and delete any .init-draft-*");
+        for (Path draft : files.drafts()) {
+            shell.note("Warning: an unfinished init has left " + draft + ", which can contain keys; delete it");
+        }
+        shell.ending().reached("each file is whole or unchanged; repeat the command");
         List<String> report = nodes != null ? create(files) : added != null ? add(files) : renew(files);
         shell.ending().reached("the files in " + directory + " are complete");
         report.forEach(shell::print);

@@ -64,6 +64,19 @@ class InitTest {
         assertThat(folder.toFile().list()).containsExactly("prod");
     }
 
+    @Test
+    void shouldWarnOfTheDraftsOfAKilledInit() throws IOException {
+        Path ofCreate = Files.createDirectory(folder.resolve(".init-draft-1"));
+        assertThat(run("init @prod --nodes https://n1:8443").err()).contains(ofCreate + ", which can contain keys");
+
+        Files.delete(ofCreate);
+        Path ofAdd = Files.createDirectory(folder.resolve("prod/.init-draft-2"));
+        assertThat(run("init @prod --add https://n2:8443").err()).contains(ofAdd + ", which can contain keys");
+
+        Files.delete(ofAdd);
+        assertThat(run("init @prod --add https://n3:8443").err()).isEmpty();
+    }
+
     /** A common name may have only 64 characters, and the clock of a node may be behind. */
     @Test
     void shouldMakeCertificatesThatAStrictClientAccepts() throws Exception {

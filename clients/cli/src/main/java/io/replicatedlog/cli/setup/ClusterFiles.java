@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,6 +63,14 @@ public final class ClusterFiles {
     public ClusterFiles(Path directory, List<String> moreHosts) {
         this.directory = directory;
         this.moreHosts = List.copyOf(moreHosts);
+    }
+
+    /** The hidden directories with keys that an interrupted {@link #create} or {@link #add} has left. */
+    public List<Path> drafts() {
+        return Stream.of(directory.toAbsolutePath().getParent(), directory)
+                .filter(Objects::nonNull)
+                .flatMap(PrivateFiles::draftsIn)
+                .toList();
     }
 
     /** Creates the directory, which must not exist. The first node creates the log. */

@@ -80,6 +80,12 @@ final class PrivateFiles {
         }
     }
 
+    /** The drafts in a directory, by name; none if it cannot be listed. */
+    static Stream<Path> draftsIn(Path directory) {
+        String[] names = directory.toFile().list((parent, name) -> name.startsWith(DRAFT));
+        return Stream.ofNullable(names).flatMap(Stream::of).sorted().map(directory::resolve);
+    }
+
     private static void write(Path file, String content) throws IOException {
         try (FileChannel channel = FileChannel.open(file, Set.of(CREATE_NEW, WRITE), PosixFiles.ownerOnly(file))) {
             Channels.newOutputStream(channel).write(content.getBytes(UTF_8));
