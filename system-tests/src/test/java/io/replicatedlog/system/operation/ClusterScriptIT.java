@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.BitFlip;
+import io.replicatedlog.system.fixture.Command;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
 import java.io.IOException;
@@ -117,6 +118,30 @@ class ClusterScriptIT {
                 .as("long before the script's time-out")
                 .isLessThan(Duration.ofSeconds(120));
         assertThat(run("status").output()).containsPattern("node1 .* stopped");
+    }
+
+    /** The script is suspended while the nodes start, so that node2 can take over first. */
+    @Test
+    void shouldMakeNode1ThePrimaryOfANewLogOnly() throws Exception {
+        Path output = elsewhere.resolve("up.txt");
+        Process up = start(SCRIPT, Map.of(), output, "up", "1");
+        String secondUrl = "http://127.0.0.1:" + (PORT + 1);
+        LogClient second = new LogClient(secondUrl);
+        await().atMost(Duration.ofMinutes(3)).until(() -> Files.exists(FILES.resolve("node2/pid")));
+        Command.run("kill", "-STOP", "" + up.pid());
+        try {
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> second.isReady() && second.promote(secondUrl).status() == 200);
+        } finally {
+            Command.run("kill", "-CONT", "" + up.pid());
+        }
+
+        assertThat(up.waitFor()).isZero();
+        assertThat(output).content().contains("node1 is the primary");
+        assertThat(second.cluster().getString("role")).isEqualTo("SECONDARY");
+
+        assertThat(run("promote", "node2").status()).isZero();
+        assertThat(run("up").output()).contains("node2 is the primary");
     }
 
     /** With storage in memory, nodes forget their votes when they stop. */
