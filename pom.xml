@@ -218,6 +218,8 @@
           <artifactId>cyclonedx-maven-plugin</artifactId>
           <version>${cyclonedx-maven-plugin.version}</version>
           <configuration>
+            <!-- These are whole platforms, of which the runtime has only the features that the bill lists. -->
+            <includeProvidedScope>false</includeProvidedScope>
             <outputFormat>xml</outputFormat>
             <schemaVersion>1.6</schemaVersion>
             <skipAttach>true</skipAttach>

@@ -192,6 +192,9 @@
                 <untar src="${project.build.directory}/minified/wlp.tar" dest="${project.build.directory}/minified">
                   <patternset includes="wlp/**" excludes="wlp/caches.zip wlp/usr/servers/*/workarea/**"/>
                 </untar>
+                <copy todir="${project.build.directory}/minified/wlp">
+                  <filelist dir="${project.build.directory}/liberty/wlp" files="LICENSE NOTICES"/>
+                </copy>
                 <chmod file="${project.build.directory}/minified/wlp/bin/server" perm="755"/>
                 <delete file="${project.build.directory}/minified/wlp.tar"/>
               </target>

@@ -1,5 +1,6 @@
 package io.replicatedlog.system.operation;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -34,7 +35,20 @@ class BillOfMaterialsIT {
 
         assertThat(listed).hasSizeGreaterThan(10).containsExactlyInAnyOrderElementsOf(named);
         assertThat(components("io.openliberty")).containsExactly("openliberty-runtime");
-        assertThat(components("org.eclipse.microprofile.health")).containsExactly("microprofile-health-api");
+    }
+
+    @Test
+    void shouldListTheLibrariesOfTheServerButNoApiThatItLacks() throws Exception {
+        assertThat(components("org.rocksdb")).containsExactly("rocksdbjni");
+        assertThat(components("jakarta.faces")).isEmpty();
+    }
+
+    @Test
+    void shouldKeepTheLicenceAndTheNoticesOfTheRuntime() throws Exception {
+        try (FileSystem jar = FileSystems.newFileSystem(Path.of("target", "replicated-log.jar"))) {
+            assertThat(jar.getPath("wlp/LICENSE")).content(ISO_8859_1).contains("Eclipse Public License");
+            assertThat(jar.getPath("wlp/NOTICES")).isNotEmptyFile();
+        }
     }
 
     @Test
