@@ -36,7 +36,7 @@ public final class History {
      * @param end the time of the answer; {@code Long.MAX_VALUE} if there was none
      * @param offset the offset in the answer; -1 if there was none
      * @param acks the number of nodes that hold the message, according to the answer
-     * @param repeated whether the client sent the request more than once, under one key
+     * @param repeated whether the client or a node may have sent the request more than once, under one key
      */
     public record Append(
             int client,
@@ -126,7 +126,7 @@ public final class History {
             end(Outcome.UNKNOWN, -1, 0);
         }
 
-        /** The client repeats the request under the same key. */
+        /** The client repeats the request under the same key, or a node may do so. */
         public void repeated() {
             synchronized (History.this) {
                 repeated = true;

@@ -62,6 +62,7 @@ final class Deciders implements AutoCloseable {
     private void decide(int client, long expected, Random random) {
         String message = MESSAGE + decisions.incrementAndGet();
         History.Call call = history.append(client, message, MAJORITY);
+        call.repeated(); // after a failover, a node repeats an append with a key by itself
         for (int tries = random.nextInt(nodes.size()); !isStopped; tries++) {
             LogClient node = nodes.get(tries % nodes.size());
             HttpRequest.Builder request = node.request(STREAM)
@@ -87,7 +88,6 @@ final class Deciders implements AutoCloseable {
                 return; // a trim has taken keys, so the outcome stays open
             }
             assertThat(status).as("the answer to %s: %s", message, answer).isNotIn(400, 422);
-            call.repeated();
         }
     }
 
