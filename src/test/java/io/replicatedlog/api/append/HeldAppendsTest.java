@@ -127,6 +127,21 @@ class HeldAppendsTest implements HeldAppends.Node {
                         "{\"message\":\"a\",\"key\":\"k\",\"since\":5}\n{\"message\":\"b\",\"key\":\"l\",\"since\":1}\n");
     }
 
+    /** The successor checks the key before the condition, so its conflict proves that the first attempt is lost. */
+    @Test
+    void shouldPassOnTheConflictOfTheSuccessorAfterAnUnknownOutcome() {
+        primary = any -> failed(ProblemType.OUTCOME_UNKNOWN);
+        CompletableFuture<AppendResult> result = submit(KEYED);
+
+        AppendResult conflict = failed(ProblemType.END_MOVED);
+        primary = any -> conflict;
+        knowsPrimary = true;
+        time.advance(10);
+
+        assertThat(attempts).hasSize(2);
+        assertThat(result).isCompletedWithValue(conflict);
+    }
+
     /** The primaries store, refuse, lose answers and forget keys at random. */
     @Test
     void shouldStoreNothingTwiceAndTellTheTruthThroughRandomFailOvers() {
