@@ -70,6 +70,7 @@ public class NodeStop {
     }
 
     private void stopWithProcess() {
+        LateHealthTimers.silence();
         try {
             stop();
         } catch (InterruptedException e) {
