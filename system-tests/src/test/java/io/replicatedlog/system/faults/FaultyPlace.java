@@ -21,6 +21,7 @@ final class FaultyPlace implements AutoCloseable {
     private boolean isClosed;
     final Optional<NodeNamespace> network;
     final Optional<NodeDisk> disk;
+    final Optional<SlowDisk> fsyncs;
     final Optional<NodeClock> clock;
 
     /** @param hasOwnDisk whether the node's files are in memory, where the disk can be filled */
@@ -32,6 +33,7 @@ final class FaultyPlace implements AutoCloseable {
         }
         network = NodeNamespace.create();
         disk = hasOwnDisk ? NodeDisk.mount(folder.resolve("disk")) : Optional.empty();
+        fsyncs = SlowDisk.create();
         clock = NodeClock.create(folder.resolve("clock"));
         // Cleans up if the test run is interrupted.
         Runtime.getRuntime().addShutdownHook(new Thread(this::close));
@@ -41,10 +43,10 @@ final class FaultyPlace implements AutoCloseable {
         Map<String, String> environment = new HashMap<>();
         disk.ifPresent(own -> environment.putAll(own.environment()));
         clock.ifPresent(own -> environment.putAll(own.environment()));
-        return new LibertyNode.Place(
-                network.map(NodeNamespace::host).orElse(LOOPBACK),
-                network.map(NodeNamespace::launcher).orElse(List.of()),
-                environment);
+        List<String> launcher = new ArrayList<>();
+        network.ifPresent(own -> launcher.addAll(own.launcher()));
+        fsyncs.ifPresent(own -> launcher.addAll(own.launcher()));
+        return new LibertyNode.Place(network.map(NodeNamespace::host).orElse(LOOPBACK), launcher, environment);
     }
 
     /** The address at which the node reaches the test. */
@@ -56,6 +58,7 @@ final class FaultyPlace implements AutoCloseable {
     void heal() {
         network.ifPresent(NodeNamespace::heal);
         disk.ifPresent(NodeDisk::heal);
+        fsyncs.ifPresent(SlowDisk::heal);
     }
 
     /** Must be called after the node has ended. */
@@ -68,6 +71,7 @@ final class FaultyPlace implements AutoCloseable {
         List<AutoCloseable> opened = new ArrayList<>();
         network.ifPresent(opened::add);
         disk.ifPresent(opened::add);
+        fsyncs.ifPresent(opened::add);
         clock.ifPresent(opened::add);
         opened.add(this::deleteFolder);
         Closing.all(opened);

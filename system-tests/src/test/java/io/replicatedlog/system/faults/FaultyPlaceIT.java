@@ -81,12 +81,39 @@ class FaultyPlaceIT {
         assumeTrue(ForceFaults.arePossible(), "a process can be traced");
         append();
         Process tracer = ForceFaults.inject(node, ForceFaults.SLOW);
-        long startedAt = System.nanoTime();
-        append();
-        Duration slow = Duration.ofNanos(System.nanoTime() - startedAt);
+        Duration slow = timeOf(FaultyPlaceIT::append);
         Command.stop(tracer);
 
         assertThat(slow).isGreaterThan(Duration.ofMillis(200));
+    }
+
+    @Test
+    void shouldDelayEachFsyncOfANodeAndStallOne() {
+        SlowDisk disk = assumed(place.fsyncs);
+        disk.delay(Duration.ofMillis(300));
+        assertThat(timeOf(FaultyPlaceIT::append)).isGreaterThan(Duration.ofMillis(300));
+
+        place.heal();
+        disk.stall(Duration.ofMillis(1_500));
+        assertThat(timeOf(FaultyPlaceIT::append)).isGreaterThan(Duration.ofSeconds(1));
+        assertThat(timeOf(FaultyPlaceIT::append)).isLessThan(Duration.ofMillis(300));
+    }
+
+    @Test
+    void shouldLimitWhatANodeSends() {
+        NodeNamespace network = assumed(place.network);
+        String entry = "/api/v1/entries/" + node.client().append("x".repeat(500_000), 1).offset();
+        network.limit(2);
+        assertThat(timeOf(() -> node.client().get(entry))).isGreaterThan(Duration.ofMillis(1_800));
+
+        place.heal();
+        assertThat(timeOf(() -> node.client().get(entry))).isLessThan(Duration.ofMillis(1_800));
+    }
+
+    private static Duration timeOf(Runnable action) {
+        long startedAt = System.nanoTime();
+        action.run();
+        return Duration.ofNanos(System.nanoTime() - startedAt);
     }
 
     private static Answer append() {

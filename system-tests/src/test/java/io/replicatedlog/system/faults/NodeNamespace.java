@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A network namespace for one node, joined to the test's namespace by a pair of interfaces, whose packets can be dropped and
- * repeated. The addresses are in the range for benchmarks (RFC 2544); the test routes no packets beyond the pair. Not thread-safe.
+ * A network namespace for one node, joined to the test's namespace by a pair of interfaces, whose packets can be dropped, repeated and
+ * limited. The addresses are in the range for benchmarks (RFC 2544); the test routes no packets beyond the pair. Not thread-safe.
  */
 final class NodeNamespace implements AutoCloseable {
 
@@ -18,12 +18,14 @@ final class NodeNamespace implements AutoCloseable {
     private final String name;
     private final String gateway;
     private final String host;
+    private final RateLimit rate;
 
     private NodeNamespace(long process, int number) {
         name = "rl" + process + "-" + number;
         String network = "198.18." + process % 256 + ".";
         gateway = network + (4 * number + 1);
         host = network + (4 * number + 2);
+        rate = new RateLimit(name, INTERFACE);
     }
 
     /** Empty if the machine does not allow namespaces or packet filters. */
@@ -55,11 +57,16 @@ final class NodeNamespace implements AutoCloseable {
             partition();
             lose();
             repeat();
+            limit(1);
             heal();
             return true;
         } catch (AssertionError e) {
             return false;
         }
+    }
+
+    String name() {
+        return name;
     }
 
     /** The address of the node. */
@@ -114,7 +121,13 @@ final class NodeNamespace implements AutoCloseable {
                 gateway);
     }
 
+    /** Limits what the node sends. */
+    void limit(int mbitPerSecond) {
+        rate.set(mbitPerSecond);
+    }
+
     void heal() {
+        rate.lift();
         filter("-F");
         filter("-t", "mangle", "-F");
     }

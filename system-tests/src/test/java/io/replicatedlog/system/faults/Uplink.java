@@ -1,0 +1,74 @@
+package io.replicatedlog.system.faults;
+
+import io.replicatedlog.system.fixture.Command;
+import java.util.List;
+
+/** One host of a {@link Network}, and its link to the other hosts. Its faults do not affect the test's own calls. Not thread-safe. */
+public final class Uplink {
+
+    private static final String DEVICE = "uplink";
+
+    private final NodeNamespace host;
+    private final String switchNamespace;
+    private final String port;
+    private final String macAddress;
+    private final RateLimit rate;
+
+    /** Plugs a host into the switch. */
+    Uplink(NodeNamespace host, String switchNamespace, int number) {
+        this.host = host;
+        this.switchNamespace = switchNamespace;
+        port = "port" + number;
+        macAddress = "02:00:00:00:00:%02x".formatted(number);
+        rate = new RateLimit(host.name(), DEVICE);
+        ip(
+                host.name(),
+                "link add %s address %s type veth peer name %s netns %s"
+                        .formatted(DEVICE, macAddress, port, switchNamespace));
+        ip(host.name(), "link set " + DEVICE + " up");
+        ip(switchNamespace, "link set " + port + " master " + Network.BRIDGE + " up");
+    }
+
+    /** The neighbour entry is permanent, because a failed ARP request would tell the sender about a cut. */
+    void routeTo(Uplink other) {
+        ip(host.name(), "route add %s dev %s src %s".formatted(other.address(), DEVICE, address()));
+        ip(
+                host.name(),
+                "neighbour add %s lladdr %s dev %s nud permanent".formatted(other.address(), other.macAddress, DEVICE));
+    }
+
+    /** The address at which the test and the other hosts reach this host. */
+    public String address() {
+        return host.host();
+    }
+
+    /** The command in front of a program's that runs it on this host. */
+    public List<String> launcher() {
+        return host.launcher();
+    }
+
+    /** Limits what this host sends to all others together. */
+    public void limit(int mbitPerSecond) {
+        rate.set(mbitPerSecond);
+    }
+
+    /** Makes the switch drop every packet from and to this host. No sender gets an error. */
+    public void cut() {
+        ip(switchNamespace, "link set " + port + " nomaster");
+    }
+
+    /** Ends a cut, and keeps the limit. */
+    public void reconnect() {
+        ip(switchNamespace, "link set " + port + " master " + Network.BRIDGE);
+    }
+
+    /** Ends the cut and the limit. */
+    public void heal() {
+        rate.lift();
+        reconnect();
+    }
+
+    private static void ip(String namespace, String arguments) {
+        Command.run(("ip -n " + namespace + " " + arguments).split(" "));
+    }
+}
