@@ -246,6 +246,7 @@ class ClusterScriptIT {
                     peers etcd,      peers takes no arguments
                     torture,         torture takes minutes
                     torture 1 2 3,   torture takes minutes
+                    restores,        restores takes a count
                     systemd now,     systemd takes no arguments
                     kubernetes fly,  kubernetes has no step
                     soak 5,          soak takes minutes
