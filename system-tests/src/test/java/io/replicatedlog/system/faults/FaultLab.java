@@ -63,8 +63,16 @@ final class FaultLab implements AutoCloseable {
         NO_DESCRIPTORS,
         LINKS_200_MS,
         LINK_1_MBIT,
+        /** Each node sends at 1 to 5 Mbit/s, to clients too. */
+        UPLINKS_THIN,
         PACKETS_LOST,
         PACKETS_REPEATED,
+        /** Each fsync of every node takes 50 to 600 ms. */
+        DISKS_SLOW,
+        /** One fsync of a node takes 1 to 5 s, unless the faults end earlier. */
+        DISK_STALLS,
+        /** As {@link #DISK_STALLS}, on both secondaries at once. */
+        SECONDARY_DISKS_STALL,
         FORCES_SLOW,
         FORCES_FAIL,
         FORCES_HANG,
@@ -179,11 +187,15 @@ final class FaultLab implements AutoCloseable {
                     Fault.NODE_PARTITIONED,
                     Fault.PRIMARY_PARTITIONED,
                     Fault.PRIMARY_CUT_OFF,
+                    Fault.UPLINKS_THIN,
                     Fault.PACKETS_LOST,
                     Fault.PACKETS_REPEATED));
         }
         if (places.subList(0, 2).stream().anyMatch(place -> place.disk.isEmpty())) {
             possible.remove(Fault.DISK_FULL);
+        }
+        if (places.stream().anyMatch(place -> place.fsyncs.isEmpty())) {
+            possible.removeAll(EnumSet.of(Fault.DISKS_SLOW, Fault.DISK_STALLS, Fault.SECONDARY_DISKS_STALL));
         }
         if (!DescriptorShortage.isPossible()) {
             possible.remove(Fault.NO_DESCRIPTORS);
@@ -251,6 +263,7 @@ final class FaultLab implements AutoCloseable {
                     slow.back.delay(100);
                 });
             case LINK_1_MBIT -> link.there.limit(125_000);
+            case UPLINKS_THIN -> places.forEach(each -> each.network.orElseThrow().limit(1 + random.nextInt(5)));
             case NODE_PARTITIONED -> place.network.orElseThrow().partition();
             case PACKETS_LOST ->
                 places.forEach(each -> each.network.orElseThrow().lose());
@@ -263,6 +276,10 @@ final class FaultLab implements AutoCloseable {
                     Pause.ofMs(3_000);
                 }
             }
+            case DISKS_SLOW ->
+                places.forEach(each -> each.fsyncs.orElseThrow().delay(Duration.ofMillis(50 + random.nextInt(551))));
+            case DISK_STALLS -> stallDisks(List.of(node));
+            case SECONDARY_DISKS_STALL -> stallDisks(secondaries);
             case FORCES_SLOW -> trace(node, ForceFaults.SLOW);
             case FORCES_FAIL -> trace(node, ForceFaults.FAIL);
             case FORCES_HANG -> trace(node, ForceFaults.HANG);
@@ -339,6 +356,11 @@ final class FaultLab implements AutoCloseable {
         node.freeze();
         Pause.ofMs(5_000); // longer than every time-out
         node.thaw();
+    }
+
+    private void stallDisks(List<LibertyNode> together) {
+        Duration stall = Duration.ofMillis(1_000 + random.nextInt(4_000));
+        together.forEach(node -> places.get(cluster.nodes().indexOf(node)).fsyncs.orElseThrow().stall(stall));
     }
 
     /** Starts a tracer; a process has one tracer at a time, so a later fault replaces an earlier one. */

@@ -30,6 +30,7 @@ class FaultLabIT {
                     Set.of(Fault.CONNECTIONS_RESET),
                     Set.of(Fault.BOTH_BLACK_HOLES),
                     Set.of(Fault.PRIMARY_FROZEN),
+                    Set.of(Fault.UPLINKS_THIN, Fault.DISKS_SLOW, Fault.SECONDARY_DISKS_STALL),
                     Set.of(Fault.PRIMARY_PARTITIONED),
                     Set.of(Fault.PRIMARY_FLAPS),
                     Set.of(Fault.ERASED, Fault.FORCES_FAIL),
