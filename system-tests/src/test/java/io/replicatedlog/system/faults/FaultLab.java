@@ -12,6 +12,7 @@ import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.Load;
 import io.replicatedlog.system.fixture.LogClient;
 import io.replicatedlog.system.fixture.Pause;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -44,6 +45,9 @@ final class FaultLab implements AutoCloseable {
     private static final long HOUR_SECONDS = 3_600;
     private static final Duration CLIENT_LIMIT = Duration.ofSeconds(8);
 
+    /** The time after which a node looks a name up again. */
+    private static final long DNS_CACHE_MS = 1_000;
+
     /**
      * Faults of a cluster. Of several faults at a time, the lab starts the first in this order first: permanent faults are then
      * present while temporary ones take their course.
@@ -61,6 +65,9 @@ final class FaultLab implements AutoCloseable {
         ERASED,
         /** Ends after a few seconds, so the other faults meet a node that has been through it. */
         NO_DESCRIPTORS,
+        /** No node can look up the name of another. */
+        LOOKUPS_FAIL,
+        LOOKUPS_HANG,
         LINKS_200_MS,
         LINK_1_MBIT,
         /** Each node sends at 1 to 5 Mbit/s, to clients too. */
@@ -105,6 +112,7 @@ final class FaultLab implements AutoCloseable {
 
     private final LibertyCluster cluster;
     private final List<FaultyPlace> places;
+    private final NameServer names;
     private final Map<LibertyNode, FaultyLink> links = new LinkedHashMap<>();
     private final Map<LibertyNode, Process> tracers = new LinkedHashMap<>();
     private final Map<LibertyNode, Long> observed = new LinkedHashMap<>();
@@ -120,9 +128,10 @@ final class FaultLab implements AutoCloseable {
     /** Entries that were trimmed from the start of the log. */
     private final List<String> trimmed = new ArrayList<>();
 
-    private FaultLab(LibertyCluster cluster, List<FaultyPlace> places, Map<String, FaultyLink> byUrl, Random random) {
+    private FaultLab(LibertyCluster cluster, List<FaultyPlace> places, NameServer names, Map<String, FaultyLink> byUrl, Random random) {
         this.cluster = cluster;
         this.places = places;
+        this.names = names;
         this.random = random;
         this.possible = possible(places);
         cluster.nodes().forEach(node -> links.put(node, byUrl.get(node.url())));
@@ -137,7 +146,8 @@ final class FaultLab implements AutoCloseable {
     }
 
     /** Starts nodes and load. */
-    static FaultLab start(String name, Random random) {
+    static FaultLab start(String name, Random random) throws IOException {
+        NameServer names = new NameServer(Path.of("target", "system-tests", name + "-files"));
         // One node keeps its files on the real disk.
         List<FaultyPlace> places = List.of(new FaultyPlace(true), new FaultyPlace(true), new FaultyPlace(false));
         Map<String, FaultyLink> byUrl = new LinkedHashMap<>();
@@ -161,18 +171,27 @@ final class FaultLab implements AutoCloseable {
         try {
             UnaryOperator<String> via = url -> {
                 byUrl.put(url, new FaultyLink(url, places.get(0).gateway()));
-                return byUrl.get(url).url();
+                String named = namedUrl(byUrl.get(url));
+                names.set(URI.create(named).getHost(), places.get(0).gateway());
+                return named;
             };
-            LibertyCluster cluster = LibertyCluster.prepare(name, environment, forNodes, via);
+            LibertyCluster cluster = LibertyCluster.prepare(name, LibertyCluster.with(environment, names.environment()), forNodes, via);
             opened.add(cluster);
             cluster.primary().advertise(via.apply(cluster.primary().url()));
-            return new FaultLab(cluster.start(), places, byUrl, random);
+            return new FaultLab(cluster.start(), places, names, byUrl, random);
         } catch (RuntimeException | Error e) {
+            opened.add(names);
             opened.addAll(byUrl.values());
             opened.addAll(places);
             Closing.all(opened);
             throw e;
         }
+    }
+
+    /** The URL at which other nodes call the node behind a link. Only the lab's name server knows its host. */
+    private static String namedUrl(FaultyLink link) {
+        int port = URI.create(link.url()).getPort();
+        return "http://node-" + port + ".test:" + port;
     }
 
     /** The faults that this machine allows. */
@@ -257,6 +276,8 @@ final class FaultLab implements AutoCloseable {
             case ANSWERS_LOST -> link.back.cut(true);
             case CLIENT_ANSWERS_LOST -> clientLinks.forEach(each -> each.back.cut(true));
             case CONNECTIONS_RESET -> resetOften();
+            case LOOKUPS_FAIL -> breakLookups(names::fail);
+            case LOOKUPS_HANG -> breakLookups(names::hang);
             case LINKS_200_MS ->
                 links.values().forEach(slow -> {
                     slow.there.delay(100);
@@ -345,7 +366,7 @@ final class FaultLab implements AutoCloseable {
     @Override
     public void close() {
         // Closes the nodes first: their tracers end with them.
-        List<AutoCloseable> opened = new ArrayList<>(List.of(cluster, load, deciders));
+        List<AutoCloseable> opened = new ArrayList<>(List.of(cluster, load, deciders, names));
         opened.addAll(clientLinks);
         opened.addAll(links.values());
         opened.addAll(places);
@@ -356,6 +377,13 @@ final class FaultLab implements AutoCloseable {
         node.freeze();
         Pause.ofMs(5_000); // longer than every time-out
         node.thaw();
+    }
+
+    /** Resets the connections between the nodes, because only a new connection needs an address. */
+    private void breakLookups(Runnable fault) {
+        fault.run();
+        Pause.ofMs(DNS_CACHE_MS);
+        links.values().forEach(FaultyLink::reset);
     }
 
     private void stallDisks(List<LibertyNode> together) {
@@ -415,7 +443,7 @@ final class FaultLab implements AutoCloseable {
 
     /** Repeats each change until it succeeds: the previous change may not be committed yet, or the primary may change. */
     private void leaveAndReturn(LibertyNode node) {
-        String url = links.get(node).url();
+        String url = namedUrl(links.get(node));
         changeMembers(client -> client.delete("/api/v1/cluster/nodes?url=" + url), "removed");
         changeMembers(client -> client.post("/api/v1/cluster/nodes", "{\"url\":\"" + url + "\"}"), "member");
     }
@@ -457,6 +485,7 @@ final class FaultLab implements AutoCloseable {
         tracers.values().forEach(Command::stop);
         tracers.clear();
         places.forEach(FaultyPlace::heal);
+        names.heal();
         cluster.restart();
         // Clocks heal last, so that a restarted node starts with the wrong time.
         places.forEach(place -> place.clock.ifPresent(NodeClock::heal));

@@ -3,6 +3,7 @@ package io.replicatedlog.system.faults;
 import io.replicatedlog.system.faults.FaultLab.Fault;
 import io.replicatedlog.system.fixture.Alone;
 import io.replicatedlog.system.fixture.OutsidePrograms;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -13,14 +14,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Some faults of {@code ./lab torture}, one after the other. */
-@Timeout(value = 6, unit = TimeUnit.MINUTES)
+@Timeout(value = 7, unit = TimeUnit.MINUTES)
 @Isolated("it keeps every processor busy, and recovery has a limit")
 @Alone
 @OutsidePrograms
 class FaultLabIT {
 
     @Test
-    void shouldKeepItsGuaranteesDuringNetworkProcessDiskAndClockFaults() {
+    void shouldKeepItsGuaranteesDuringNetworkProcessDiskAndClockFaults() throws IOException {
         try (FaultLab lab = FaultLab.start("fault-lab", new Random(1))) {
             // The summary names the faults that this machine does not allow.
             for (Set<Fault> faults : List.of(
@@ -33,6 +34,7 @@ class FaultLabIT {
                     Set.of(Fault.UPLINKS_THIN, Fault.DISKS_SLOW, Fault.SECONDARY_DISKS_STALL),
                     Set.of(Fault.PRIMARY_PARTITIONED),
                     Set.of(Fault.PRIMARY_FLAPS),
+                    Set.of(Fault.LOOKUPS_HANG),
                     Set.of(Fault.ERASED, Fault.FORCES_FAIL),
                     Set.of(Fault.BIT_FLIPPED, Fault.TRIMMED),
                     Set.of(Fault.MEMBER_LEAVES_AND_RETURNS),

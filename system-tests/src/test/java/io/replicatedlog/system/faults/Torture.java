@@ -1,6 +1,7 @@
 package io.replicatedlog.system.faults;
 
 import io.replicatedlog.system.faults.FaultLab.Fault;
+import java.io.IOException;
 import java.time.LocalTime;
 import java.util.EnumSet;
 import java.util.List;
@@ -13,14 +14,14 @@ import org.junit.jupiter.api.Test;
 class Torture {
 
     @Test
-    void shouldKeepItsGuaranteesDuringRandomFaults() {
+    void shouldKeepItsGuaranteesDuringRandomFaults() throws IOException {
         long minutes = Long.getLong("torture.minutes", 5);
         long seed = Long.getLong("torture.seed", System.nanoTime() % 1_000_000);
-        long until = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);
         Random random = new Random(seed);
         System.out.printf("torture: %d minutes with seed %d%n", minutes, seed);
         try (FaultLab lab = FaultLab.start("torture", random)) {
             try {
+                long until = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);
                 List<Fault> possible = List.copyOf(lab.possible());
                 while (System.nanoTime() < until) {
                     Set<Fault> faults = EnumSet.noneOf(Fault.class);
