@@ -56,7 +56,9 @@ class ManualTest {
     @MethodSource("pages")
     void shouldNameReleasesAndNoCommits(String page) throws IOException {
         assertThat(text("docs/" + page))
-                .doesNotContain("197f5b3", "67b963b", "0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028", "b529668");
+                .doesNotContain(
+                        "197f5b3", "67b963b", "0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028", "b529668",
+                        "6fa5578");
     }
 
     /** The linters and {@code PackagedClientsIT} check the files. */

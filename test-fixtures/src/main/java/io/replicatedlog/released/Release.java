@@ -12,7 +12,8 @@ public enum Release {
     WITH_PACKAGES("baf8c3c"),
     WITH_TABLES("f84037f"),
     WITH_FRAMEWORKS("6a71028"),
-    WITH_INBOX("b529668");
+    WITH_INBOX("b529668"),
+    WITH_FORMER_IDS("6fa5578");
 
     /** The gate starts nodes for a fixed number of releases, so a new recording adds no start. */
     public static final boolean IS_GATE = Boolean.getBoolean("releases.fixed");
@@ -53,6 +54,11 @@ public enum Release {
 
     public boolean hasInbox() {
         return compareTo(WITH_INBOX) >= 0;
+    }
+
+    /** Returns whether the recording has events with {@code formerEventIds}, and a catch-up that names its database. */
+    public boolean hasFormerIdsAndNamedCatchUps() {
+        return compareTo(WITH_FORMER_IDS) >= 0;
     }
 
     public boolean hasStreams() {

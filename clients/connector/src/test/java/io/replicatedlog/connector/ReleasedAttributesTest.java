@@ -23,7 +23,7 @@ class ReleasedAttributesTest {
     private final Set<String> read = new TreeSet<>();
 
     @ParameterizedTest
-    @ValueSource(strings = {"0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028", "b529668"})
+    @ValueSource(strings = {"0b6fb25", "2b20664", "baf8c3c", "f84037f", "6a71028", "b529668", "6fa5578"})
     void shouldStillReadEveryAttribute(String release) throws IOException {
         ScriptedLog log = new ScriptedLog();
         read.add(

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Typed events are read and written with the bytes of each release; see {@code system-tests/released/README.md}. */
 @ParameterizedClass
-@ValueSource(strings = {"6a71028", "b529668"})
+@ValueSource(strings = {"6a71028", "b529668", "6fa5578"})
 public class ReleasedEventsTest {
 
     public sealed interface OrderEvent {}

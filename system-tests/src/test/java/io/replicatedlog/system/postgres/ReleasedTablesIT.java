@@ -91,7 +91,7 @@ class ReleasedTablesIT {
     void shouldContinueTheTablesExactlyOnce() {
         assertContinuesTheOutboxAndTheMirror();
         if (release.hasInbox()) {
-            new RecordedInbox(node, dump -> load(recorded(dump))).assertContinues();
+            new RecordedInbox(release, node, dump -> load(recorded(dump))).assertContinues();
         }
     }
 
