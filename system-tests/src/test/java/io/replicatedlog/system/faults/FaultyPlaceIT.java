@@ -99,15 +99,17 @@ class FaultyPlaceIT {
         assertThat(timeOf(FaultyPlaceIT::append)).isLessThan(Duration.ofMillis(300));
     }
 
+    /** Each download has its own connection, because TCP can keep to a rate after the limit has ended. */
     @Test
     void shouldLimitWhatANodeSends() {
         NodeNamespace network = assumed(place.network);
-        String entry = "/api/v1/entries/" + node.client().append("x".repeat(500_000), 1).offset();
+        long offset = node.client().append("x".repeat(500_000), 1).offset();
+        Runnable download = () -> Command.run("curl", "-f", "--noproxy", "*", node.url() + "/api/v1/entries/" + offset);
         network.limit(2);
-        assertThat(timeOf(() -> node.client().get(entry))).isGreaterThan(Duration.ofMillis(1_800));
+        assertThat(timeOf(download)).isGreaterThan(Duration.ofMillis(1_800));
 
         place.heal();
-        assertThat(timeOf(() -> node.client().get(entry))).isLessThan(Duration.ofMillis(1_800));
+        assertThat(timeOf(download)).isLessThan(Duration.ofMillis(1_800));
     }
 
     private static Duration timeOf(Runnable action) {

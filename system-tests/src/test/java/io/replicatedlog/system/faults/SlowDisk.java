@@ -57,7 +57,8 @@ public final class SlowDisk implements AutoCloseable {
         try {
             Path program = Files.createTempFile(Path.of("target").toAbsolutePath(), "slow-fsync", "");
             program.toFile().deleteOnExit();
-            if (!Command.succeeds("gcc", "-O2", "-pthread", "-o", program.toString(), SOURCE.toString())) {
+            // Static, because a preloaded libfaketime would make its sleeps end at once.
+            if (!Command.succeeds("gcc", "-O2", "-static", "-pthread", "-o", program.toString(), SOURCE.toString())) {
                 return Optional.empty();
             }
             try (SlowDisk probe = new SlowDisk(program)) {
