@@ -165,6 +165,11 @@ public final class ReplicatedLogNode {
         default IdentityStore voted(IdentityStore identity) {
             return identity;
         }
+
+        /** The identity as the primary changes it. */
+        default IdentityStore led(IdentityStore identity) {
+            return identity;
+        }
     }
 
     /** Creates the connections to other nodes. */
@@ -192,7 +197,7 @@ public final class ReplicatedLogNode {
         default void primaryChanged() {}
 
         @Override
-        default void electionEnded(boolean isWon) {}
+        default void electionEnded(Leadership.Outcome outcome) {}
     }
 
     /**
@@ -235,7 +240,7 @@ public final class ReplicatedLogNode {
 
         pending = new PendingAppends(
                 List.of(), storage.committed(), runtime.threads().answers());
-        primaryLog = newPrimaryLog();
+        primaryLog = newPrimaryLog(stores.led(storage.identity()));
 
         heartbeats = new Heartbeats(
                 connections::heartbeat,
@@ -265,8 +270,8 @@ public final class ReplicatedLogNode {
                 this::moved);
 
         leadership = newLeadership(identity, liveness, connections);
-        readiness =
-                new MemberReadiness(leadership, replica, storage.identity(), storage::failure, storage.divergence());
+        readiness = new MemberReadiness(
+                leadership, replica, storage.identity(), storage::failure, liveness, storage.divergence());
         linearizableReads = new LinearizableReads(
                 self,
                 config.requestTimeoutMs(),
@@ -375,10 +380,10 @@ public final class ReplicatedLogNode {
                 config.recordVersion());
     }
 
-    private PrimaryLog newPrimaryLog() {
+    private PrimaryLog newPrimaryLog(IdentityStore identity) {
         return new PrimaryLog(
                 storage.log(),
-                storage.identity(),
+                identity,
                 pending,
                 new PendingReads(bounds.maxReaders(), runtime.threads().answers()),
                 streams,

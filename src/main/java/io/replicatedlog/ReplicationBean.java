@@ -2,6 +2,7 @@ package io.replicatedlog;
 
 import io.replicatedlog.channel.Channels;
 import io.replicatedlog.election.ElectionMeters;
+import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.HeartbeatClients;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.identity.Member;
@@ -175,8 +176,8 @@ public class ReplicationBean {
             }
 
             @Override
-            public void electionEnded(boolean isWon) {
-                elections.count(isWon);
+            public void electionEnded(Leadership.Outcome outcome) {
+                elections.count(outcome);
             }
         };
     }

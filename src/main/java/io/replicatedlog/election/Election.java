@@ -51,6 +51,9 @@ final class Election {
     /** Members with a vote request under way. */
     private final Set<Member> requested = new HashSet<>();
 
+    /** Members whose last vote request has ended in any other way than by a timeout. */
+    private final Set<Member> settled = new HashSet<>();
+
     private boolean isDecided;
     private boolean isOver;
 
@@ -151,6 +154,11 @@ final class Election {
     private void answered(Member member, LogPosition position, Throwable failure) {
         synchronized (this) {
             requested.remove(member);
+            if (failure != null && Failure.isTimeout(Failure.unwrap(failure))) {
+                settled.remove(member);
+            } else {
+                settled.add(member);
+            }
         }
         if (failure == null) {
             tally.granted(member, position);
@@ -267,6 +275,11 @@ final class Election {
         if (giveUp()) {
             listener.ended(this, new Lost(why, higherEpoch));
         }
+    }
+
+    /** Returns whether a member may still be storing its vote. */
+    synchronized boolean awaitsVoteOf(Member member) {
+        return !settled.contains(member);
     }
 
     /** The current or last reason to wait. */

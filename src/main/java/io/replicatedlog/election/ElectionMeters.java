@@ -5,6 +5,9 @@ import static io.replicatedlog.primary.ReplicationMeters.described;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
 import org.eclipse.microprofile.metrics.Counter;
 import org.eclipse.microprofile.metrics.MetricRegistry;
 import org.eclipse.microprofile.metrics.Tag;
@@ -16,22 +19,20 @@ public class ElectionMeters {
     @Inject
     private MetricRegistry registry;
 
-    private Counter won;
-    private Counter lost;
+    private final Map<Leadership.Outcome, Counter> counters = new EnumMap<>(Leadership.Outcome.class);
 
     @PostConstruct
     void build() {
-        won = counter("won");
-        lost = counter("lost");
+        for (Leadership.Outcome outcome : Leadership.Outcome.values()) {
+            counters.put(
+                    outcome,
+                    registry.counter(
+                            described("replicatedlog.elections", "Elections that this node started, by outcome"),
+                            new Tag("outcome", outcome.name().toLowerCase(Locale.ROOT))));
+        }
     }
 
-    private Counter counter(String outcome) {
-        return registry.counter(
-                described("replicatedlog.elections", "Elections that this node started, by outcome"),
-                new Tag("outcome", outcome));
-    }
-
-    public void count(boolean hasWon) {
-        (hasWon ? won : lost).inc();
+    public void count(Leadership.Outcome outcome) {
+        counters.get(outcome).inc();
     }
 }

@@ -3,6 +3,7 @@ package io.replicatedlog.election;
 import io.replicatedlog.identity.Epoch;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.LogPosition;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.PreVoteRequest;
 import io.replicatedlog.protocol.ReplicationRefusedException;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -35,6 +37,9 @@ import java.util.random.RandomGenerator;
  *   <li>A primary that cannot continue steps down, or transfers its leadership (thesis, section 3.10).
  * </ol>
  *
+ * <p>Raft assumes that an fsync and a call take much less than the election timeout. No rule here does: a node that waits for a disk or a
+ * link sends {@link Keepalives}, and the timers of the others run only while nobody is working on an epoch.
+ *
  * <p>Thread-safe: its own monitor guards all changes of fields. Under the monitor, no method waits, logs, or calls a listener, the
  * disk or another node. So a caller may hold any lock, except that of a {@link PreVote} or an {@link Election}. Times
  * are milliseconds of a monotonic clock.
@@ -43,7 +48,7 @@ final class ElectionRules {
 
     private static final int TICKS_PER_TIMEOUT = 8;
 
-    /** The turns of the candidates in one election time-out. A turn is long enough for a pre-vote and a vote. */
+    /** The turns of the candidates in one election time-out. A turn is long enough for a pre-vote and the next call. */
     private static final int TURNS_PER_TIMEOUT = 16;
 
     /** After so many refused probes of one primary, whose heartbeats have continued, only silence starts a probe. */
@@ -125,6 +130,23 @@ final class ElectionRules {
     /** The start time of the pre-vote or the election. */
     private long startedMs;
 
+    /** Set from the decision to start an election until this node's own vote is on disk. The node is a candidate already. */
+    private boolean isStoringOwnVote;
+
+    /** The epoch of this node's last candidacy. */
+    private long ownEpoch;
+
+    /** The start of the election, or the last time at which a member proved to be still working on its vote. */
+    private long voteAwaitedMs;
+
+    /** The node with this node's last vote or keepalive, and the time of that; {@code null} after a heartbeat. */
+    private UUID supported;
+
+    private long supportedMs;
+
+    /** The number of elections that have ended without a result, and are not reported yet. */
+    private int abandoned;
+
     /** Set once the process is stopping: this node starts no election from then on. */
     private boolean isStopping;
 
@@ -165,6 +187,7 @@ final class ElectionRules {
     /**
      * Request the missing votes again, then ask {@link ElectionRules#isHopeless}.
      *
+     * @param startedMs the start of the time to answer, which moves while a member is storing its vote
      * @param isLate whether the time to answer is over
      */
     record ContinueElection(Election election, long startedMs, boolean isLate) implements Step {}
@@ -204,13 +227,12 @@ final class ElectionRules {
             restartTimer(timeoutMs + turnMs());
             return WAIT;
         }
-        boolean isLate = clock.nowMs() - startedMs >= timeoutMs;
         if (election != null) {
-            return new ContinueElection(election, startedMs, isLate);
+            return new ContinueElection(election, voteAwaitedMs, clock.nowMs() - voteAwaitedMs >= timeoutMs);
         }
         dropPreVoteIfTooEarly();
         if (preVote != null) {
-            return countPreVotes(preVote, isLate);
+            return countPreVotes(preVote, clock.nowMs() - startedMs >= timeoutMs);
         }
         return isPreVoteDue() && startsElections()
                 ? voters().<Step>map(StartPreVote::new).orElse(WAIT)
@@ -242,14 +264,27 @@ final class ElectionRules {
     /** Ends the pre-vote and the election. */
     synchronized void giveUp() {
         giveUpBelow(Long.MAX_VALUE);
+        dropCandidacy();
+    }
+
+    /** Ends an attempt that has not requested votes yet. */
+    private void dropCandidacy() {
         preVote = null;
+        isStoringOwnVote = false;
+    }
+
+    /** The number of elections since the last call that were neither won nor lost, because something else has ended them. */
+    synchronized int takeAbandoned() {
+        int count = abandoned;
+        abandoned = 0;
+        return count;
     }
 
     /** @return whether this call has ended an election */
     private boolean giveUpBelow(long epoch) {
         boolean isLower = election != null && election.epoch() < epoch;
         if (isLower) {
-            election.giveUp();
+            abandoned += election.giveUp() ? 1 : 0;
             election = null;
         }
         return isLower;
@@ -284,6 +319,35 @@ final class ElectionRules {
         mayAskAgain = true;
         hasLost = false;
         lacksMajority = false;
+        supported = null;
+    }
+
+    /**
+     * Records one of the {@link Keepalives}. That of the followed primary is a heartbeat. Any other is from a candidate, or from a
+     * primary whose first batch this node has not stored yet; the sender gets another election timeout.
+     *
+     * @param epoch not below this node's own
+     */
+    synchronized void keepalive(UUID sender, long epoch) {
+        if (followed != null && followed.number() == epoch) {
+            recordHeartbeat(followed);
+        } else {
+            support(sender);
+        }
+        preVote = null;
+        restartTimer(timeoutMs + turnMs());
+    }
+
+    /** Lets a node work on its epoch for one election timeout, in which this node grants no pre-vote to a rival. */
+    synchronized void support(UUID node) {
+        supported = node;
+        supportedMs = clock.nowMs();
+    }
+
+    /** Returns whether this node is a candidate itself, or supports another node than this one. */
+    synchronized boolean awaitsAnotherThan(UUID candidate) {
+        return holdsOffRivals(ownEpoch)
+                || supported != null && !supported.equals(candidate) && clock.nowMs() - supportedMs < timeoutMs;
     }
 
     /** Returns whether a heartbeat arrived within the election time-out. */
@@ -436,7 +500,7 @@ final class ElectionRules {
     }
 
     private boolean isPreVoteDue() {
-        return clock.nowMs() - timerStartMs >= timerLengthMs && preVote == null && election == null;
+        return clock.nowMs() - timerStartMs >= timerLengthMs && preVote == null && !isCandidate();
     }
 
     /**
@@ -469,16 +533,12 @@ final class ElectionRules {
      * @param own the stored identity of this node
      * @param position of this node's log
      * @param requireCandidate checks the lists of members, as for a vote (rule 6)
-     * @param hasPrimary whether this node receives heartbeats, is a primary with a quorum, or is about to become one
+     * @param hasPrimary whether this node receives heartbeats, is a primary with a quorum, or waits for the end of an election
      * @throws ReplicationRefusedException if this node does not grant the pre-vote
      */
     void checkPreVote(
             PreVoteRequest request, Identity own, LogPosition position, Runnable requireCandidate, boolean hasPrimary) {
-        // A node of another cluster must not become the primary of these entries.
-        if (!position.isEmpty()
-                && request.logId().filter(log -> !position.isOf(log)).isPresent()) {
-            throw refusal(Reason.FOREIGN_LOG, "This node holds a different log than " + request.url(), own, position);
-        }
+        requireSameLog(request, own, position);
         requireCandidate.run();
         // One node with a bad link must not depose a primary that the others still follow.
         if (hasPrimary) {
@@ -494,6 +554,14 @@ final class ElectionRules {
         // A node with a further log need not copy entries first. It refuses only if it can be the candidate instead.
         if (settings.isAutomatic() && position.isComplete() && position.isFurtherThan(positionOf(request, own))) {
             throw refusal(Reason.FURTHER, "This node's log is more up to date than the candidate's", own, position);
+        }
+    }
+
+    /** A node of another cluster must not become the primary of these entries. */
+    static void requireSameLog(PreVoteRequest request, Identity own, LogPosition position) {
+        if (!position.isEmpty()
+                && request.logId().filter(log -> !position.isOf(log)).isPresent()) {
+            throw refusal(Reason.FOREIGN_LOG, "This node holds a different log than " + request.url(), own, position);
         }
     }
 
@@ -556,7 +624,7 @@ final class ElectionRules {
             return WAIT;
         }
         learn(won.epoch());
-        return voters().<Step>map(StartElection::new).orElse(WAIT);
+        return voters().map(this::stand).orElse(WAIT);
     }
 
     /** @return whether this call has ended the pre-vote */
@@ -582,6 +650,20 @@ final class ElectionRules {
 
     // --- 5. The node becomes a candidate in a new epoch
 
+    /** From here on this node starts no further pre-vote, and grants none, however long its disk takes to store its vote. */
+    private Step stand(Voters voters) {
+        isStoringOwnVote = true;
+        return new StartElection(voters);
+    }
+
+    /**
+     * Returns whether this node is about to request votes. That ends if it votes for another node or follows one first: with a higher
+     * epoch, it would only outbid that node.
+     */
+    synchronized boolean isStoringOwnVote() {
+        return isStoringOwnVote;
+    }
+
     /**
      * Chooses an epoch that no other node is known to have used; see {@link EpochNumbers}.
      *
@@ -590,26 +672,44 @@ final class ElectionRules {
      */
     synchronized long nextEpoch(long storedEpoch, long lastEntryEpoch) {
         long known = Math.max(highestEpoch, Math.max(storedEpoch, lastEntryEpoch));
-        return EpochNumbers.after(known, clock.wallClockMs(), random);
+        ownEpoch = EpochNumbers.after(known, clock.wallClockMs(), random);
+        return ownEpoch;
     }
 
     /** This node has voted for itself, and is a candidate from now on. */
     synchronized void electionStarted(Election next) {
         giveUpBelow(next.epoch());
         followed = null;
-        preVote = null; // of an election that starts without one; won later, it would start a second election
+        dropCandidacy(); // also a pre-vote beside an election without one; won later, it would start a second election
         election = next;
         startedMs = clock.nowMs();
+        voteAwaitedMs = startedMs;
         voted();
     }
 
-    /** Returns whether this node has voted within the last election time-out. */
+    /**
+     * Returns whether this candidate still sends keepalives for an epoch. Without a limit, a long copy would keep a node with the
+     * whole log from taking over. The wait for its own vote ends when its disk counts as hung.
+     */
+    synchronized boolean holdsOffRivals(long epoch) {
+        boolean isInTime = election != null && clock.nowMs() - startedMs < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
+        return epoch == ownEpoch && (isStoringOwnVote || isInTime);
+    }
+
+    /** A member accepts this node's keepalive. If its vote is still to come, its disk is slow, and the election waits for it. */
+    synchronized void keepaliveAccepted(Member member, long epoch) {
+        if (election != null && election.epoch() == epoch && election.awaitsVoteOf(member)) {
+            voteAwaitedMs = clock.nowMs();
+        }
+    }
+
+    /** Returns whether this node has voted, or won, within the last election time-out. */
     synchronized boolean hasJustVoted() {
         return clock.nowMs() - votedMs < timeoutMs;
     }
 
     synchronized boolean isCandidate() {
-        return election != null;
+        return election != null || isStoringOwnVote;
     }
 
     // --- 6. Each node votes at most once in an epoch
@@ -623,12 +723,13 @@ final class ElectionRules {
 
     /**
      * This node has voted for another one, or its log was replaced. It no longer follows its last primary, and ends its
-     * pre-vote: two candidates would only outbid each other's epochs.
+     * own attempt: two candidates would only outbid each other's epochs.
      */
     synchronized void votedForAnother() {
         forgetPrimary();
-        preVote = null;
+        dropCandidacy();
         voted();
+        restartTimer();
     }
 
     private void voted() {
@@ -647,6 +748,7 @@ final class ElectionRules {
     synchronized boolean electionWon(Election won) {
         forgetPrimary();
         hasLost = false;
+        voted();
         ledMs = clock.nowMs();
         return end(won);
     }
@@ -659,14 +761,14 @@ final class ElectionRules {
      */
     synchronized boolean follow(Epoch currentEpoch) {
         boolean wasCandidate = giveUpBelow(currentEpoch.number() + 1);
-        preVote = null;
+        dropCandidacy();
         recordHeartbeat(currentEpoch);
         restartTimer(timeoutMs + turnMs());
         return wasCandidate;
     }
 
     /**
-     * Returns whether an election has lacked votes for two election time-outs, as after a split vote. An election with
+     * Returns whether no vote has been in sight for two election time-outs, as after a split vote. An election with
      * enough votes has no limit, because copying a log may take long. A fixed primary has no rival, and keeps waiting.
      */
     boolean isHopeless(ContinueElection step) {
@@ -763,7 +865,9 @@ final class ElectionRules {
                     + " or its role is fixed");
         }
         over.ifPresent(currentEpoch -> learn(currentEpoch.number()));
-        return new StartElection(voters.get());
+        // On a slow disk, the primary's request times out and comes again.
+        boolean isRepeated = isStoringOwnVote || over.isPresent() && election != null;
+        return isRepeated ? WAIT : stand(voters.get());
     }
 
     /** The process is stopping. A node that won an election now would cause a second fail-over. */
@@ -791,7 +895,7 @@ final class ElectionRules {
         long nowMs = clock.nowMs();
         boolean isSteppingDown = !isPrimary && ledMs > lastPrimaryMs.orElse(LONG_AGO);
         boolean isRecent = nowMs - lastPrimaryMs.orElse(processStartMs) < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
-        return nowMs - votedMs < 2 * timeoutMs
+        return nowMs - Math.max(votedMs, supported == null ? LONG_AGO : supportedMs) < 2 * timeoutMs
                 || settings.isAutomatic() && !lacksMajority && (isSteppingDown || isRecent);
     }
 

@@ -17,6 +17,7 @@ import io.replicatedlog.identity.IdentityStore;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
+import io.replicatedlog.identity.Vote;
 import io.replicatedlog.log.Log;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.primary.Replication;
@@ -77,6 +78,7 @@ public final class Leadership implements Replica.Listener {
     private final RecoveryReport report;
     private final LeadershipTransfer transfer;
     private final Reachability reachability;
+    private final Keepalives keepalives;
     private final LeadershipHistory history = new LeadershipHistory();
 
     /** The size of a fetch, by source. Kept across elections, because a slow link needs small fetches each time. */
@@ -96,6 +98,14 @@ public final class Leadership implements Replica.Listener {
         SECONDARY,
         CANDIDATE,
         PRIMARY
+    }
+
+    /** How an election of this node has ended. */
+    public enum Outcome {
+        WON,
+        LOST,
+        /** Another election, a primary, or a failure of this node has ended it. */
+        ABANDONED
     }
 
     /**
@@ -146,7 +156,7 @@ public final class Leadership implements Replica.Listener {
         void primaryChanged();
 
         /** An election of this node has ended. */
-        void electionEnded(boolean hasWon);
+        void electionEnded(Outcome outcome);
     }
 
     /**
@@ -173,6 +183,7 @@ public final class Leadership implements Replica.Listener {
         report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
         transfer = new LeadershipTransfer(parts, environment, this::primary, 2 * settings.timeoutMs());
         reachability = new Reachability(this, settings, parts, environment);
+        keepalives = new Keepalives(rules, membership, parts, environment, settings.timeoutMs());
         lostPrimaryWarnings = new RetryPause(environment.clock(), WARNING_GRACE_MS, MAX_WARNING_PAUSE_MS);
     }
 
@@ -202,17 +213,18 @@ public final class Leadership implements Replica.Listener {
     private void tick() {
         try {
             Optional<String> unhealthy = parts.livenessFailure().get();
-            if (parts.primaryLog().currentEpoch().isPresent()) {
-                tickAsPrimary(unhealthy);
-            } else {
-                tickAsSecondary(unhealthy);
+            parts.primaryLog()
+                    .currentEpoch()
+                    .ifPresentOrElse(epoch -> tickAsPrimary(epoch, unhealthy), () -> tickAsSecondary(unhealthy));
+            for (int count = rules.takeAbandoned(); count > 0; count--) {
+                parts.listener().electionEnded(Outcome.ABANDONED);
             }
         } catch (RuntimeException e) {
             LOG.log(FINE, "Tick failed; the next one tries again", e);
         }
     }
 
-    private void tickAsPrimary(Optional<String> unhealthy) {
+    private void tickAsPrimary(Epoch epoch, Optional<String> unhealthy) {
         boolean wasPaused = rules.leads();
         if (wasPaused) {
             parts.replication().callAgain();
@@ -225,7 +237,9 @@ public final class Leadership implements Replica.Listener {
                     + ". Waiting appends are answered with outcome-unknown");
             resign("The primary is unhealthy (" + why + ") and has stepped down", why);
         } else {
+            keepalives.tickAsPrimary(epoch.number());
             parts.replication().wake(); // sends the heartbeats that are due
+            report.establishing();
         }
     }
 
@@ -335,7 +349,7 @@ public final class Leadership implements Replica.Listener {
         if (silentMs.isPresent() && membership.exclusion().isEmpty() && lostPrimaryWarnings.tryAttempt()) {
             LOG.warning("No primary: last heartbeat from "
                     + parts.identity().load().primary().map(URI::toString).orElse("the primary") + " "
-                    + silentMs.getAsLong() + " ms ago");
+                    + silentMs.getAsLong() + " ms ago" + ownFailure());
         }
     }
 
@@ -347,6 +361,9 @@ public final class Leadership implements Replica.Listener {
      *     for the candidate
      */
     public CompletionStage<LogPosition> receivePreVote(PreVoteRequest request) {
+        if (request.keepalive().isPresent()) {
+            return Failure.staged(() -> CompletableFuture.completedFuture(receiveKeepalive(request)));
+        }
         probePrimary(Suspicion.PRE_VOTE);
         CompletableFuture<Void> probed = probing.copy();
         if (!probed.isDone() && rules.receivesHeartbeats()) {
@@ -357,13 +374,29 @@ public final class Leadership implements Replica.Listener {
         return probed.thenApply(ended -> answerPreVote(request));
     }
 
+    /** Takes no lock that is held during an fsync, and does not use the disk. */
+    private LogPosition receiveKeepalive(PreVoteRequest request) {
+        long epoch = request.keepalive().orElseThrow();
+        Identity own = parts.identity().load();
+        LogPosition position = parts.replica().position();
+        ElectionRules.requireSameLog(request, own, position);
+        parts.replica().requireCandidate(request.url(), request.members());
+        if (epoch < own.epoch()) {
+            throw ElectionRules.refusal(Reason.FENCED, "Epoch " + epoch + " is over", own, position);
+        }
+        rules.keepalive(request.candidate(), epoch);
+        return position;
+    }
+
     LogPosition answerPreVote(PreVoteRequest request) {
         request.known().ifPresent(parts.replica()::learn);
         Identity own = parts.identity().load();
         LogPosition position = parts.replica().position();
         Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
-        // An election and the first calls of its winner have one time-out, in which no rival gets this node's support.
-        boolean isTakingOver = role() != Role.SECONDARY && !parts.primaryLog().isEstablished() && rules.hasJustVoted();
+        // No rival gets this node's support during an election, nor for one time-out in which the winner makes its
+        // first calls.
+        boolean hasJustWon = role() == Role.PRIMARY && !parts.primaryLog().isEstablished() && rules.hasJustVoted();
+        boolean isTakingOver = hasJustWon || rules.awaitsAnotherThan(request.candidate());
         try {
             rules.checkPreVote(request, own, position, requireCandidate, hasPrimary() || isTakingOver);
         } catch (ReplicationRefusedException e) {
@@ -379,9 +412,9 @@ public final class Leadership implements Replica.Listener {
     @Override
     public void voted(long epoch) {
         rules.votedForAnother();
+        parts.identity().load().vote().map(Vote::candidate).ifPresent(rules::support);
         stepDownBelow(epoch, "This node voted for another one in epoch " + epoch);
         recordPrimary();
-        rules.restartTimer();
     }
 
     @Override
@@ -389,7 +422,6 @@ public final class Leadership implements Replica.Listener {
         rules.votedForAnother();
         stepDownBelow(Long.MAX_VALUE, "The log of this node was replaced");
         recordPrimary();
-        rules.restartTimer();
     }
 
     // --- the pre-vote
@@ -437,12 +469,30 @@ public final class Leadership implements Replica.Listener {
      * acknowledged from then on. Otherwise, entries could be acknowledged that are missing in the log of the new epoch.
      */
     private void becomeCandidate(Voters voters) {
-        long epoch = parts.replica().voteForItself(storedEpoch -> {
-            long next = rules.nextEpoch(
-                    storedEpoch, parts.log().epochBefore(parts.log().end()));
-            stepDownBelow(next, "This node starts an election in epoch " + next);
-            return next;
-        });
+        try {
+            parts.replica()
+                    .voteForItself(storedEpoch -> chooseEpoch(storedEpoch, voters))
+                    .ifPresent(epoch -> requestVotes(epoch, voters));
+        } catch (RuntimeException
+                | Error e) { // also an Error: a node that stayed a candidate would reject every pre-vote
+            rules.giveUp();
+            throw e;
+        }
+    }
+
+    /** Called under the replica's monitor, for which this node may have waited while it stored its vote for a rival. */
+    private OptionalLong chooseEpoch(long storedEpoch, Voters voters) {
+        if (!rules.isStoringOwnVote()) {
+            return OptionalLong.empty();
+        }
+        long next =
+                rules.nextEpoch(storedEpoch, parts.log().epochBefore(parts.log().end()));
+        stepDownBelow(next, "This node starts an election in epoch " + next);
+        keepalives.startAsCandidate(next, voters.others());
+        return OptionalLong.of(next);
+    }
+
+    private void requestVotes(long epoch, Voters voters) {
         Election election = newElection(epoch, voters);
         rules.electionStarted(election);
         parts.readOnlyMode().enter(Cause.RECOVERY, "no primary: this node started an election in epoch " + epoch);
@@ -502,7 +552,7 @@ public final class Leadership implements Replica.Listener {
 
     private void electionLost(Election election, String why) {
         rules.electionLost(election);
-        parts.listener().electionEnded(false);
+        parts.listener().electionEnded(Outcome.LOST);
         report.waiting("election in epoch " + election.epoch() + " lost: " + why);
     }
 
@@ -517,14 +567,11 @@ public final class Leadership implements Replica.Listener {
         LOG.info(
                 "Election won: " + currentEpoch + ", from offset " + parts.log().end() + ", votes from "
                         + won.grantedBy() + "; waiting for " + needed + " secondaries to follow");
-        parts.readOnlyMode()
-                .enter(
-                        Cause.RECOVERY,
-                        "recovering: waiting for " + needed + " secondaries to follow epoch " + currentEpoch.number());
+        report.won(decision.electionResult(), parts.log().end());
         parts.replica().exclusively(() -> parts.replication().start(decision.electionResult()));
-        parts.listener().electionEnded(true);
-        boolean isWanted = rules.electionWon(won);
-        if (!isWanted) {
+        if (rules.electionWon(won)) {
+            parts.listener().electionEnded(Outcome.WON);
+        } else {
             parts.primaryLog().stepDown(currentEpoch, "The epoch ended before it was established");
             steppedDown("its epoch ended before it was established");
         }
@@ -679,12 +726,19 @@ public final class Leadership implements Replica.Listener {
                 || rules.expectsPrimary(parts.primaryLog().currentEpoch().isPresent());
     }
 
-    /** The reason why this node has never had a primary, as the end of a message; empty text if it has had one. */
-    public String whyNoLog() {
+    /** The cause on this node itself for which it knows no primary, as the end of a message; empty text if there is none. */
+    public String whyNoPrimary() {
         return parts.readOnlyMode()
                 .reason()
                 .filter(any -> parts.identity().load().currentEpoch().isEmpty())
                 .map(why -> ". Its state: " + why)
+                .orElseGet(this::ownFailure);
+    }
+
+    private String ownFailure() {
+        return parts.livenessFailure()
+                .get()
+                .map(why -> ". This node is unhealthy: " + why)
                 .orElse("");
     }
 

@@ -1,6 +1,7 @@
 package io.replicatedlog.election;
 
 import io.replicatedlog.identity.IdentityStore;
+import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.secondary.Replica;
 import io.replicatedlog.storage.Divergence;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class MemberReadiness {
     private final Replica replica;
     private final IdentityStore identity;
     private final Supplier<Optional<String>> storageFailure;
+    private final Liveness liveness;
     private final Divergence divergence;
 
     /** Set once this process has been an established primary. */
@@ -32,7 +34,9 @@ public final class MemberReadiness {
             Replica replica,
             IdentityStore identity,
             Supplier<Optional<String>> storageFailure,
+            Liveness liveness,
             Divergence divergence) {
+        this.liveness = liveness;
         this.divergence = divergence;
         this.leadership = leadership;
         this.replica = replica;
@@ -50,6 +54,9 @@ public final class MemberReadiness {
         if (storageFailure.get().isPresent()) {
             return Optional.of("The storage of this node has failed");
         }
+        if (liveness.failure(Liveness.Cause.DISK).isPresent()) {
+            return Optional.of("The disk of this node is not responding");
+        }
         if (divergence.cause().isPresent()) {
             return divergence.cause();
         }
@@ -58,6 +65,9 @@ public final class MemberReadiness {
         }
         if (!identity.load().isComplete()) {
             return Optional.of("This node lacks entries, and is being refilled");
+        }
+        if (!FirstCopy.isFinished(identity.load().matched())) {
+            return Optional.of(FirstCopy.NOT_READY);
         }
         boolean isReady = hasLed || replica.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;
         return isReady ? Optional.empty() : Optional.of("This node has not caught up with a primary since its start");

@@ -152,7 +152,7 @@ final class PreVote {
                 .flatMap(position -> position.currentEpoch().stream())
                 .map(Epoch::logId)
                 .collect(toSet());
-        if (logs.size() == 1 && hasMajority(logs.iterator().next())) {
+        if (logs.size() == 1 && hasMajority(logs.iterator().next()) && hasFinishedCopy()) {
             return true;
         }
         boolean isNewLog = voters.createsLog()
@@ -166,6 +166,12 @@ final class PreVote {
         return voters.forbidsEmptyLog()
                 && EmptyLog.isAt(own)
                 && granted.values().stream().allMatch(EmptyLog::isAt);
+    }
+
+    /** Otherwise {@link VoteTally} would reject the log, and the election would only interrupt the {@link FirstCopy}. */
+    private boolean hasFinishedCopy() {
+        return Stream.concat(Stream.of(own), granted.values().stream())
+                .anyMatch(position -> FirstCopy.isFinished(position.matched()));
     }
 
     private boolean hasMajority(UUID log) {
@@ -191,6 +197,12 @@ final class PreVote {
                             .map(log -> log.getKey() + " has " + log.getValue())
                             .collect(joining(", "))
                     + why + ". Move the data directories with the wrong log away";
+        }
+        if (!ids.isEmpty()
+                && !hasPrimary
+                && !hasFinishedCopy()
+                && (own.isComplete() || hasMajority(ids.iterator().next()))) {
+            return FirstCopy.obstacle(voters.members()) + why;
         }
         Optional<String> obstacle = ids.isEmpty() && !hasPrimary ? obstacleToNewLog(why) : Optional.empty();
         return obstacle.orElseGet(() -> describeVotes(ids, why));

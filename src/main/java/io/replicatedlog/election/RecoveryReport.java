@@ -1,11 +1,13 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.primary.ElectionResult;
 import io.replicatedlog.primary.PrimaryLog;
 import io.replicatedlog.runtime.ReadOnlyMode;
 import io.replicatedlog.runtime.ReadOnlyMode.Cause;
 import io.replicatedlog.storage.RecoveryPermission;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.logging.Logger;
 
 /**
@@ -29,6 +31,16 @@ final class RecoveryReport {
      * epochs, because each election has another one. */
     private final Map<String, Integer> occurrences = new LinkedHashMap<>();
 
+    /** The last election that this node has won. */
+    private volatile Optional<Won> won = Optional.empty();
+
+    private record Won(ElectionResult result, long end) {
+        String waitsFor() {
+            return "recovering: waiting for " + result.followersNeeded() + " secondaries to follow epoch "
+                    + result.currentEpoch().number();
+        }
+    }
+
     RecoveryReport(PrimaryLog primaryLog, ReadOnlyMode readOnlyMode, RecoveryPermission permission) {
         this.primaryLog = primaryLog;
         this.readOnlyMode = readOnlyMode;
@@ -44,6 +56,33 @@ final class RecoveryReport {
         if (isLogged) {
             LOG.info("Read-only, recovering: " + why);
         }
+    }
+
+    /**
+     * This node has won, and accepts appends once enough secondaries have its log.
+     *
+     * @param end of the log, where the epoch starts
+     */
+    void won(ElectionResult result, long end) {
+        Won now = new Won(result, end);
+        won = Optional.of(now);
+        readOnlyMode.enter(Cause.RECOVERY, now.waitsFor());
+    }
+
+    /** Adds the progress of the copy, which after a restore is that of the whole log. Called at each tick of the primary. */
+    void establishing() {
+        won.filter(any -> !primaryLog.isEstablished()).ifPresent(now -> {
+            long furthest = now.result().members().list().stream()
+                    .mapToLong(primaryLog::held)
+                    .max()
+                    .orElse(0);
+            if (furthest > 0 && furthest < now.end()) {
+                readOnlyMode.restate(
+                        Cause.RECOVERY,
+                        now.waitsFor() + "; the furthest has copied the log up to offset " + furthest + " of "
+                                + now.end());
+            }
+        });
     }
 
     private synchronized int count(String why) {

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *       candidate copies the most up-to-date log among theirs.
  *   <li>For a new log, a candidate needs the answer of every other member that the member knows of no log.
  *   <li>With {@link Voters#forbidsEmptyLog}, a new log also needs restored entries, whatever an operator has declared.
+ *   <li>The most up-to-date log must have finished its {@link FirstCopy}, unless one of the last two rules applies.
  *   <li>The vote of an incomplete member does not count: that member may have forgotten votes and acknowledgements.
  *   <li>Where no other node can be the primary, the votes of all others are enough: there is no further source of
  *       information.
@@ -222,9 +223,10 @@ final class VoteTally {
         boolean isForced = missing > 0 && (isAlone || isSufficient(usable.size()));
         if (missing > 0 && !isForced) {
             String otherLogs = summary.ofOtherLogsThan(log);
-            return new Wait(
-                    "votes missing for epoch " + epoch + ": " + missing + ", from " + summary.of(without(complete))
-                            + (otherLogs.isEmpty() ? voters.remedy(usable.size(), refusals.values()) : otherLogs));
+            boolean mayStillCome = !isLate && !missing().isEmpty();
+            String remedy = mayStillCome ? "" : voters.remedy(usable.size(), refusals.values());
+            return new Wait("votes missing for epoch " + epoch + ": " + missing + ", from "
+                    + summary.of(without(complete)) + (otherLogs.isEmpty() ? remedy : otherLogs));
         }
         Map<Member, LogPosition> sources = isForced || haveAllVoted ? usable : complete;
         Optional<Map.Entry<Member, LogPosition>> furthest =
@@ -236,6 +238,9 @@ final class VoteTally {
         if (voters.forbidsEmptyLog() && EmptyLog.isUnfilled(position)) {
             return new Wait("no voter has copied log " + log
                     + " yet, and replicatedlog.create-log=false forbids an empty" + " one. " + EmptyLog.REMEDY);
+        }
+        if (!FirstCopy.isFinished(position.matched()) && !isForced && !haveAllVoted) {
+            return new Wait(FirstCopy.obstacle(voters.members()));
         }
         return new Win(
                 electionResult(log, isForced, isComplete),

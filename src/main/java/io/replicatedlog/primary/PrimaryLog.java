@@ -708,7 +708,10 @@ public final class PrimaryLog {
                     "Cannot start epoch " + epoch + ": this node has voted in or followed epoch " + before.epoch());
         }
         Identity started = before.leading(next.currentEpoch(), settings.url(), next.members());
-        return before.isOf(next.currentEpoch().logId()) ? started.committed(pending.committed()) : started;
+        // A node without a log id has no entries, or restored ones. Those count as committed.
+        boolean keepsEntries = before.currentEpoch().isEmpty()
+                || before.isOf(next.currentEpoch().logId());
+        return keepsEntries ? started.committed(pending.committed()) : started;
     }
 
     private synchronized void start(ElectionResult next, long incarnation) {

@@ -369,6 +369,22 @@ public final class Replication implements SecondaryReplicator.Listener {
                 .toList();
     }
 
+    /**
+     * The secondaries that would have acknowledged a batch or an idle probe by now if links and disks were quick, with their health.
+     * One that rejects this primary is not among them.
+     *
+     * @param graceMs the time that a quick call may take
+     */
+    public Map<Member, Health> overdue(long graceMs) {
+        Map<Member, Health> overdue = new LinkedHashMap<>();
+        replicators.forEach((member, replicator) -> {
+            if (replicator.isSilent(graceMs)) {
+                overdue.put(member, node.heartbeats().health(member));
+            }
+        });
+        return overdue;
+    }
+
     /** Returns whether a secondary answers heartbeats, follows the epoch and counts. */
     public boolean isHealthyFollower(Member member) {
         return log.isFollowedBy(member) && node.heartbeats().health(member) == Health.HEALTHY;

@@ -18,6 +18,12 @@ import java.util.random.RandomGenerator;
  */
 public final class ReplicationProgress {
 
+    /** The limit of a call doubles at most this often. */
+    private static final int MAX_DOUBLINGS = 4;
+
+    /** Batches grow until a call takes this part of its limit, which is well within the timeout of a request. */
+    private static final int TARGETS_PER_LIMIT = 5;
+
     /** The present activity. */
     public enum State {
         /** The secondary holds all entries. */
@@ -45,7 +51,7 @@ public final class ReplicationProgress {
      * @param maxEntries of one call, at least 1
      * @param maxBytes of one call; smaller after a time-out, see {@link CallSize}
      * @param idleProbeMs how long to wait without calls before a probe
-     * @param overdueMs how long a call may run
+     * @param overdueMs how long a call may run, unless earlier ones have shown that this is too short
      */
     public record Limits(int maxEntries, int maxBytes, long idleProbeMs, long overdueMs) {}
 
@@ -90,6 +96,12 @@ public final class ReplicationProgress {
     private long notBeforeMs = Long.MIN_VALUE;
 
     private long lastAnswerMs = Long.MIN_VALUE;
+
+    /** The time of the last acknowledgement in this epoch. */
+    private OptionalLong acknowledgedMs = OptionalLong.empty();
+
+    /** The number of calls that were overdue since the secondary last stored an entry. */
+    private int overdueCalls;
 
     /** True from the start, a failure or a reset until the secondary has next caught up. */
     private boolean catchingUp = true;
@@ -162,18 +174,20 @@ public final class ReplicationProgress {
             failed(nowMs, "the secondary claims to hold " + heldEnd + " entries, but the log has " + end, false);
             return Answer.NOT_COUNTED;
         }
+        overdueCalls = heldEnd > next ? 0 : overdueCalls;
         next = heldEnd;
         if (sent > 0 && heldEnd == call.from()) {
             failed(nowMs, "the secondary accepted none of " + sent + " entries from offset " + heldEnd + " on", false);
             return Answer.NOT_COUNTED;
         }
+        if (sent > 0) {
+            size.succeeded(nowMs - callSinceMs.orElse(nowMs), limits.overdueMs() / TARGETS_PER_LIMIT);
+        }
         callSinceMs = OptionalLong.empty();
         lastAnswerMs = nowMs;
+        acknowledgedMs = OptionalLong.of(nowMs);
         positionKnown = true;
         notBeforeMs = Long.MIN_VALUE;
-        if (sent > 0) {
-            size.succeeded();
-        }
         if (sent > 0 || next == end) {
             failures = 0;
             lastError = null;
@@ -189,13 +203,15 @@ public final class ReplicationProgress {
      * @param tooMuch whether the call timed out or was refused as too large; then the next one is smaller
      */
     public synchronized void failed(long nowMs, String error, boolean tooMuch) {
+        boolean wasOverdue = isOverdue(nowMs);
+        overdueCalls = Math.min(MAX_DOUBLINGS, overdueCalls + (wasOverdue ? 1 : 0));
         callSinceMs = OptionalLong.empty();
         positionKnown = false;
         catchingUp = true;
         failures = Math.min(failures + 1, Integer.MAX_VALUE - 1);
         lastError = error;
         notBeforeMs = nowMs + backoff.delayMs(failures, random);
-        if (tooMuch) {
+        if (tooMuch || wasOverdue) {
             size.tooMuch();
         }
     }
@@ -231,6 +247,7 @@ public final class ReplicationProgress {
     public synchronized void reset() {
         health = Health.SUSPECTED;
         next = Long.MAX_VALUE;
+        acknowledgedMs = OptionalLong.empty();
         positionKnown = false;
         catchingUp = true;
         notBeforeMs = Long.MIN_VALUE;
@@ -253,9 +270,21 @@ public final class ReplicationProgress {
         return notBeforeMs;
     }
 
-    /** Returns whether the running call has exceeded its time limit. */
+    /**
+     * Returns whether the running call has exceeded its time limit. A single large message cannot be split, and may need longer on a
+     * thin link, so each overdue call doubles the limit.
+     */
     public synchronized boolean isOverdue(long nowMs) {
-        return callSinceMs.isPresent() && nowMs - callSinceMs.getAsLong() > limits.overdueMs();
+        return callSinceMs.isPresent() && nowMs - callSinceMs.getAsLong() > limits.overdueMs() << overdueCalls;
+    }
+
+    /**
+     * Returns whether not even an idle probe has been acknowledged.
+     *
+     * @param graceMs the time that a quick call may take
+     */
+    synchronized boolean isSilent(long nowMs, long graceMs) {
+        return acknowledgedMs.isEmpty() || nowMs - acknowledgedMs.getAsLong() >= limits.idleProbeMs() + graceMs;
     }
 
     /** @param end the end of the primary's log */

@@ -63,6 +63,9 @@ public final class SecondaryReplicator {
     /** Set from a refusal for committed entries that this primary lacks, until the secondary has matched this epoch. */
     private volatile boolean isDiverged;
 
+    /** Set from any refusal until the next acknowledgement. */
+    private volatile boolean isRefusing;
+
     /** Metrics of the calls to one secondary. Thread-safe. */
     public interface Meters {
 
@@ -195,7 +198,13 @@ public final class SecondaryReplicator {
     public void reset() {
         offersToLead = false;
         isDiverged = false;
+        isRefusing = false;
         progress.reset();
+    }
+
+    /** As {@link ReplicationProgress#isSilent}, unless the secondary refuses this primary. */
+    boolean isSilent(long graceMs) {
+        return !isRefusing && progress.isSilent(nowMs(), graceMs);
     }
 
     boolean isDiverged() {
@@ -316,6 +325,7 @@ public final class SecondaryReplicator {
         boolean isPossible = ReplicationProgress.isPossible(answer.end(), end);
         if (isPossible) {
             offersToLead = answer.offersToLead();
+            isRefusing = false;
             isDiverged = isDiverged && answer.end() < batch.start();
             heldBefore = log.acknowledge(member, batch.currentEpoch(), round, answer);
             services.listener().acknowledged(member);
@@ -384,6 +394,7 @@ public final class SecondaryReplicator {
                         .map(followed -> followed.logId().equals(current.logId()))
                         .orElse(true);
         isDiverged = refused.reason() == ReplicationRefusedException.Reason.DIVERGED;
+        isRefusing = true;
         log.refused(member, current);
         if (isOver && log.stepDown(current, "Another primary has started epoch " + refused.epoch() + " of this log")) {
             services.listener().fenced(current, refused);

@@ -33,4 +33,13 @@ public final class CallSize {
     public synchronized void succeeded() {
         bytes = (int) Math.min(limit, bytes * 2L);
     }
+
+    /**
+     * A call with records succeeded. The size grows only as far as the next call is expected to meet a target: on a thin link, doubling
+     * would let every other call time out. It does not shrink, because the time may be that of a slow disk.
+     */
+    public synchronized void succeeded(long tookMs, long targetMs) {
+        long fitting = bytes * targetMs / Math.max(1, tookMs);
+        bytes = (int) Math.max(bytes, Math.min(Math.min(limit, bytes * 2L), fitting));
+    }
 }

@@ -18,6 +18,7 @@ import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -138,6 +139,7 @@ public final class WireJson {
                 .add("matched", request.matched())
                 .add("end", request.end());
         request.known().ifPresent(known -> json.add("known", write(known)));
+        request.keepalive().ifPresent(epoch -> json.add("keepalive", epoch));
         request.logId().ifPresent(log -> json.add("logId", log.toString()));
         request.members().ifPresent(members -> json.add("members", members.text()));
         return json.build();
@@ -155,7 +157,10 @@ public final class WireJson {
                         number(json, "matched"),
                         number(json, "end"),
                         parsed(json, Members::parse),
-                        known(json)));
+                        known(json),
+                        json.containsKey("keepalive")
+                                ? OptionalLong.of(number(json, "keepalive"))
+                                : OptionalLong.empty()));
     }
 
     private static <T> T read(byte[] body, String what, Function<JsonObject, T> read) {

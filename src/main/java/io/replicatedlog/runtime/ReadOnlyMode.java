@@ -73,6 +73,11 @@ public class ReadOnlyMode {
         return reasons.put(cause, why);
     }
 
+    /** Replaces the text of a cause, if that cause is active. */
+    public void restate(Cause cause, String why) {
+        reasons.replace(cause, why);
+    }
+
     /**
      * Deactivates a cause.
      *

@@ -34,6 +34,12 @@ final class Reasons<C extends Enum<C>> {
         return isNew;
     }
 
+    /** Does nothing if this cause has no text. */
+    synchronized void replace(C cause, String why) {
+        reasons.replace(cause, why);
+        update();
+    }
+
     /** @return whether this cause had a text before */
     synchronized boolean remove(C cause) {
         boolean was = reasons.remove(cause) != null;

@@ -40,17 +40,22 @@ final class EpochGuard {
      * @param node its node id; empty if not given
      * @param url empty if not given
      * @param members as known by the node; empty if not given
+     * @param startsEmpty whether the epoch is known to have started without entries
      */
-    record Caller(Epoch epoch, Optional<UUID> node, Optional<URI> url, Optional<Members> members) {
+    record Caller(Epoch epoch, Optional<UUID> node, Optional<URI> url, Optional<Members> members, boolean startsEmpty) {
 
         static Caller of(Batch batch) {
             return new Caller(
-                    batch.currentEpoch(), Optional.of(batch.node()), Optional.of(batch.primary()), batch.members());
+                    batch.currentEpoch(),
+                    Optional.of(batch.node()),
+                    Optional.of(batch.primary()),
+                    batch.members(),
+                    batch.start() == 0);
         }
 
         /** A caller that has sent only its epoch. */
         static Caller of(Epoch epoch) {
-            return new Caller(epoch, Optional.empty(), Optional.empty(), Optional.empty());
+            return new Caller(epoch, Optional.empty(), Optional.empty(), Optional.empty(), false);
         }
     }
 
@@ -181,7 +186,10 @@ final class EpochGuard {
         if (isNew || hasMoved || hasNewMembers) {
             store.update(identity -> {
                 check(identity, caller, end);
-                return identity.following(caller.epoch(), caller.node(), caller.url(), caller.members());
+                Identity next = identity.following(caller.epoch(), caller.node(), caller.url(), caller.members());
+                // In the same write: after a crash in between, this node would wait for restored entries that do not
+                // exist.
+                return caller.startsEmpty() && end == 0 ? next.matchedEpoch() : next;
             });
         }
         return isNew;

@@ -30,7 +30,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongUnaryOperator;
+import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
 import java.util.logging.Logger;
 import java.util.random.RandomGenerator;
@@ -453,14 +453,14 @@ public final class Replica {
      * Votes for this node itself, which becomes a candidate.
      *
      * @param next chooses the epoch, given the highest that this node has voted in or followed; ends this node's
-     *     activities in lower ones
+     *     activities in lower ones. If it chooses none, this node does not vote
      * @return the epoch
      * @throws StorageException if the vote could not be made durable
      */
-    public synchronized long voteForItself(LongUnaryOperator next) {
-        long epoch = next.applyAsLong(store.load().epoch());
-        store.update(before -> before.voted(new Vote(epoch, before.node())));
-        return epoch;
+    public synchronized OptionalLong voteForItself(LongFunction<OptionalLong> next) {
+        OptionalLong chosen = next.apply(store.load().epoch());
+        chosen.ifPresent(epoch -> store.update(before -> before.voted(new Vote(epoch, before.node()))));
+        return chosen;
     }
 
     /**

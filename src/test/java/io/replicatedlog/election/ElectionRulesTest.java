@@ -271,11 +271,12 @@ class ElectionRulesTest {
     }
 
     @Test
-    void shouldRefuseARivalForOneTimeOutOfItsOwnElection() {
+    void shouldRefuseARivalUntilItsOwnElectionHasEnded() {
         node.startsElection();
+        node.passes(TIMEOUT_MS);
         assertThat(refusal(holds(3, LAST_EPOCH, 2))).contains(Reason.LED);
 
-        node.passes(TIMEOUT_MS);
+        node.passes(TIMEOUT_MS + TIMEOUT_MS / 8);
 
         assertThat(refusal(holds(3, LAST_EPOCH, 2))).isEmpty();
     }
@@ -284,7 +285,8 @@ class ElectionRulesTest {
     void shouldLeaveTheTurnToTheCandidateThatHasItsVote() {
         node.votesFor(3, 7);
 
-        assertThat(refusal(holds(2, LAST_EPOCH, 1))).contains(Reason.FURTHER);
+        assertThat(refusal(holds(2, LAST_EPOCH, 2))).contains(Reason.LED);
+        assertThat(refusal(holds(3, LAST_EPOCH, 1))).contains(Reason.FURTHER);
         node.passes(TIMEOUT_MS / 2);
 
         assertThat(node.preVotes()).isZero();

@@ -40,6 +40,8 @@ final class FakeMember implements UnaskedPeer {
     private CompletableFuture<Acknowledgement> acknowledgement;
     private CompletableFuture<Records> page;
     private boolean isDelayingPages;
+    private int keepalives;
+    private Optional<LogPosition> acceptsKeepalives = Optional.empty();
 
     FakeMember(int number, Log log) {
         this.node = SampleMembers.node(number);
@@ -50,6 +52,12 @@ final class FakeMember implements UnaskedPeer {
 
     @Override
     public CompletionStage<LogPosition> requestPreVote(PreVoteRequest request) {
+        if (request.keepalive().isPresent()) {
+            keepalives++;
+            return acceptsKeepalives
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> CompletableFuture.failedFuture(new ConnectException("Connection refused")));
+        }
         preVoteRequests.add(request);
         preVote = new CompletableFuture<>();
         return preVote;
@@ -98,6 +106,15 @@ final class FakeMember implements UnaskedPeer {
     }
 
     // --- answers
+
+    /** Accepts all keepalives from now on. */
+    void acceptsKeepalives(LogPosition position) {
+        acceptsKeepalives = Optional.of(position);
+    }
+
+    int keepalives() {
+        return keepalives;
+    }
 
     /** Grants the pre-vote. */
     void grantsPreVote(LogPosition position) {

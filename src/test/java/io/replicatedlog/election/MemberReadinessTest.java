@@ -9,6 +9,7 @@ import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.protocol.Batch;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
+import io.replicatedlog.runtime.Liveness;
 import io.replicatedlog.storage.Divergence;
 import io.replicatedlog.storage.Note;
 import java.util.Optional;
@@ -19,7 +20,12 @@ class MemberReadinessTest {
     private final SampleNode node = new SampleNode(Configured.PLAIN);
     private Optional<String> storageFailure = Optional.empty();
     private final MemberReadiness readiness = new MemberReadiness(
-            node.leadership, node.replica, node.identity, () -> storageFailure, new Divergence(Note.inMemory()));
+            node.leadership,
+            node.replica,
+            node.identity,
+            () -> storageFailure,
+            new Liveness(),
+            new Divergence(Note.inMemory()));
 
     private void startAsMember() {
         node.holding("a").storesMembers(3);

@@ -230,8 +230,10 @@ final class SampleNode {
             }
 
             @Override
-            public void electionEnded(boolean hasWon) {
-                electionResults.add(hasWon);
+            public void electionEnded(Leadership.Outcome outcome) {
+                if (outcome != Leadership.Outcome.ABANDONED) {
+                    electionResults.add(outcome == Leadership.Outcome.WON);
+                }
             }
         };
     }

@@ -38,6 +38,7 @@ class VoteSummaryTest {
 
     @Test
     void shouldDescribeTheLastAnswerOfEachMissingMember() {
+        candidate.tally.late();
         candidate.tally.refused(member(2), "no answer in time");
         candidate.waits("from http://node2:8080 (no answer in time), http://node3:8080.");
         candidate.tally.refused(member(2), "connection refused");
@@ -68,10 +69,13 @@ class VoteSummaryTest {
     }
 
     @Test
-    void shouldDescribeTheRemedy() {
-        candidate(5, holds(1, 5, 9))
-                .receives(holds(2, 5, 9))
-                .waits("replicatedlog.recovery-answers=1 lets this node become the primary");
+    void shouldDescribeTheRemedyOnceTheMissingVotesAreLate() {
+        SampleCandidate ofFive = candidate(5, holds(1, 5, 9)).receives(holds(2, 5, 9));
+        assertThat(ofFive.waits("votes missing")).doesNotContain("recovery-answers");
+
+        ofFive.tally.late();
+
+        ofFive.waits("replicatedlog.recovery-answers=1 lets this node become the primary");
     }
 
     @Test

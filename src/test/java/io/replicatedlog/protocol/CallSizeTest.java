@@ -20,6 +20,20 @@ class CallSizeTest {
     }
 
     @Test
+    void shouldGrowOnlyAsFarAsACallMeetsItsTarget() {
+        CallSize size = new CallSize(100 * MIN_BYTES);
+        size.tooMuch();
+        size.tooMuch();
+
+        size.succeeded(1_500, 1_200);
+        assertThat(size.bytes()).isEqualTo(25 * MIN_BYTES);
+        size.succeeded(1_000, 1_200);
+        assertThat(size.bytes()).isEqualTo(30 * MIN_BYTES);
+        size.succeeded(0, 1_200);
+        assertThat(size.bytes()).isEqualTo(60 * MIN_BYTES);
+    }
+
+    @Test
     void shouldStayBetweenTheLeastAndItsLimit() {
         for (int limit : new int[] {1, 100, MIN_BYTES, MIN_BYTES + 1, Integer.MAX_VALUE}) {
             CallSize size = new CallSize(limit);

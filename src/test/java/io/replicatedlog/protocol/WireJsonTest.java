@@ -77,6 +77,9 @@ class WireJsonTest {
                     .isEqualTo(vote);
             assertThat(WireJson.preVoteRequest(bytes(WireJson.write(preVote).toString())))
                     .isEqualTo(preVote);
+            assertThat(WireJson.preVoteRequest(
+                            bytes(WireJson.write(preVote.asKeepalive(8)).toString())))
+                    .isEqualTo(preVote.asKeepalive(8));
         }
     }
 

@@ -108,7 +108,7 @@ class PrimaryClient {
                 .map(there)
                 .orElseGet(() -> CompletableFuture.completedFuture(Problem.response(
                         ProblemType.PRIMARY_UNKNOWN,
-                        "No primary is known to this node now; try again in a moment" + leadership.whyNoLog())));
+                        "No primary is known to this node now; try again in a moment" + leadership.whyNoPrimary())));
     }
 
     /** Forwards a command to the given node. The longest command transfers the leadership and then changes the members. */

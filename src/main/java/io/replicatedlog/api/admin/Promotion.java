@@ -139,7 +139,7 @@ class Promotion {
     private CompletionStage<Response> answer(Member named, boolean isLed) {
         return isLed
                 ? answer(leads(named))
-                : cannotLead(named, "it did not become primary in time" + leadership.whyNoLog());
+                : cannotLead(named, "it did not become primary in time" + leadership.whyNoPrimary());
     }
 
     private static Response leads(Member named) {

@@ -51,7 +51,8 @@ class SecondaryAppends {
                     .orElse("");
             throw new BadRequestProblem(
                     ProblemType.PRIMARY_UNKNOWN,
-                    "No primary is known to this node now" + last + "; try again in a moment" + leadership.whyNoLog());
+                    "No primary is known to this node now" + last + "; try again in a moment"
+                            + leadership.whyNoPrimary());
         }
         ForwardedRequest alone = submission.forPrimary().get();
         boolean mayShare = !submission.hasIndependentAppends()

@@ -1,0 +1,121 @@
+package io.replicatedlog.election;
+
+import static io.replicatedlog.election.SampleMembers.LOG;
+import static io.replicatedlog.election.SampleMembers.OTHER_LOG;
+import static io.replicatedlog.election.SampleMembers.member;
+import static io.replicatedlog.election.SampleMembers.node;
+import static io.replicatedlog.election.SampleNode.LAST_EPOCH;
+import static io.replicatedlog.election.SampleNode.TIMEOUT_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.replicatedlog.election.Leadership.Role;
+import io.replicatedlog.election.SampleNode.Configured;
+import io.replicatedlog.protocol.PreVoteRequest;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Who sends keepalives and for how long, and whose keepalives count. {@code SlownessTest} has their effect on a cluster. */
+class KeepalivesTest {
+
+    private final SampleNode node =
+            new SampleNode(Configured.PLAIN).holding("a").started();
+
+    @Test
+    void shouldSendNoneInAQuickElectionOrToAQuickSecondary() {
+        node.becomesPrimary();
+
+        for (int tick = 0; tick < 40; tick++) {
+            node.passes(TIMEOUT_MS / 8);
+            node.second.acknowledges(1);
+        }
+
+        assertThat(node.second.keepalives()).isZero();
+    }
+
+    @Test
+    void shouldWaitForASlowVoteForTenTimeouts() {
+        node.second.acceptsKeepalives(node.position());
+        node.startsElection();
+
+        node.passes(10 * TIMEOUT_MS);
+        assertThat(node.role()).isEqualTo(Role.CANDIDATE);
+
+        node.passes(2 * TIMEOUT_MS + TIMEOUT_MS / 4);
+        assertThat(node.electionResults).containsExactly(false);
+    }
+
+    @Test
+    void shouldNotWaitForAMemberThatCannotStoreItsVote() {
+        node.second.acceptsKeepalives(node.position());
+        node.startsElection();
+        node.second.failsVoteRequest(new IOException("status 503"));
+
+        node.passes(2 * TIMEOUT_MS + TIMEOUT_MS / 4);
+
+        assertThat(node.electionResults).containsExactly(false);
+    }
+
+    @Test
+    void shouldStartNoPreVoteUntilTheKeepalivesOfACandidateEnd() {
+        receivesKeepalives(3, LOG, LAST_EPOCH + 1);
+        assertThat(node.preVotes()).isZero();
+        assertThat(node.leadership.primary()).isEmpty();
+
+        node.passes(TIMEOUT_MS + TIMEOUT_MS / 4);
+
+        assertThat(node.preVotes()).isOne();
+    }
+
+    @Test
+    void shouldGrantAPreVoteOnlyToTheSenderMeanwhile() {
+        receivesKeepalives(3, LOG, LAST_EPOCH + 1);
+
+        assertThat(receives(request(2, LOG))).isCompletedExceptionally();
+        assertThat(receives(request(3, LOG))).isCompleted();
+    }
+
+    @Test
+    void shouldIgnoreThoseOfAnEarlierEpoch() {
+        receivesKeepalives(3, LOG, LAST_EPOCH - 1);
+
+        assertThat(node.preVotes()).isPositive();
+    }
+
+    @Test
+    void shouldIgnoreThoseOfAnotherLog() {
+        receivesKeepalives(3, OTHER_LOG, LAST_EPOCH + 1);
+
+        assertThat(node.preVotes()).isPositive();
+    }
+
+    @Test
+    void shouldIgnoreThoseOfANodeThatIsNoMember() {
+        receivesKeepalives(4, LOG, LAST_EPOCH + 1);
+
+        assertThat(node.preVotes()).isPositive();
+    }
+
+    private void receivesKeepalives(int sender, UUID log, long epoch) {
+        for (int sent = 0; sent < 20; sent++) {
+            node.passes(TIMEOUT_MS / 4);
+            receives(request(sender, log).asKeepalive(epoch));
+        }
+    }
+
+    private CompletableFuture<?> receives(PreVoteRequest request) {
+        return node.leadership.receivePreVote(request).toCompletableFuture();
+    }
+
+    private PreVoteRequest request(int sender, UUID log) {
+        return new PreVoteRequest(
+                node(sender),
+                member(sender).url(),
+                Optional.of(log),
+                LAST_EPOCH,
+                1,
+                node.stored().members());
+    }
+}
