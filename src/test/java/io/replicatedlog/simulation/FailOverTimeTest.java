@@ -67,7 +67,7 @@ class FailOverTimeTest {
             nodes.cluster.nodes.forEach(
                     node -> nodes.cluster.wire(successor, node).block(true));
 
-            nodes.run.time.runFor(TIMEOUT_MS - Wire.CALL_TIMEOUT_MS);
+            nodes.run.time.runFor(TIMEOUT_MS - 100);
 
             assertThat(first.identity().epoch()).isEqualTo(epoch);
         });

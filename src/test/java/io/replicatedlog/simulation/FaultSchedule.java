@@ -136,7 +136,11 @@ final class FaultSchedule {
         run.heal();
         cluster.nodes.forEach(node -> {
             node.disk.heal();
-            node.machine.resume();
+            if (run.kind == Kind.SLOW) {
+                run.time.after(0, node.machine::resume); // only a task can wait for a disk
+            } else {
+                node.machine.resume();
+            }
             processes.start(node);
         });
         return processes.absent();

@@ -23,6 +23,7 @@ final class InterruptedLog implements Log {
     }
 
     private Log log() {
+        node.awaitReplica();
         node.disk.checkFailedStorageSometimes();
         return log;
     }
@@ -75,6 +76,9 @@ final class InterruptedLog implements Log {
     @Override
     public long force() {
         node.machine.suspendSometimes();
+        if (log.durable() < log.end()) {
+            node.fsync(1);
+        }
         long durable = log().force();
         node.machine.suspendSometimes();
         return durable;

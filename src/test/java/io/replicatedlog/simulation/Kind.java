@@ -35,7 +35,9 @@ enum Kind {
     /** As {@link #FILE}, and another program empties, shortens or deletes files of a minority at a time. */
     HARMED_FILES,
     /** As {@link #FAIL_OVERS}. Candidates draw the same random step, so they often choose the same epoch. */
-    EQUAL_EPOCHS;
+    EQUAL_EPOCHS,
+    /** Frequent changes of the primary, while disks and links stay slow. No disk is lost. */
+    SLOW;
 
     private static final long FAULTS_MS = 3_000;
 
@@ -60,7 +62,7 @@ enum Kind {
     }
 
     boolean losesStorage() {
-        return this == MEMORY || this == LOST_DISKS || changesPrimary();
+        return this == MEMORY || this == LOST_DISKS || changesPrimary() && this != SLOW;
     }
 
     /** Returns whether the primary changes all the time. */
@@ -71,12 +73,13 @@ enum Kind {
                 || this == ONE_WAY
                 || this == SHARED
                 || this == ERASURES
-                || this == EQUAL_EPOCHS;
+                || this == EQUAL_EPOCHS
+                || this == SLOW;
     }
 
     /** Returns whether operators or the retention settings trim the log in some runs. */
     boolean isTrimmed() {
-        return !isInMemory() && processesEnd();
+        return !isInMemory() && processesEnd() && this != SLOW; // a trim would block on a lock of a sleeping task
     }
 
     /** The duration of the faults. */
@@ -105,7 +108,8 @@ enum Kind {
                     ERASURES,
                     ERASED_ROT,
                     HARMED_FILES,
-                    EQUAL_EPOCHS -> 3 + random.nextInt(3);
+                    EQUAL_EPOCHS,
+                    SLOW -> 3 + random.nextInt(3);
             case NETWORK, RESETS -> 2 + random.nextInt(4);
             default -> 1 + random.nextInt(7);
         };

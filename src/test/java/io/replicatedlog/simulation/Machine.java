@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 
-/** The machine of one node: runs the threads of its process in virtual time, and has a disk and a clock. */
+/** The machine of one node: runs the threads of its process in virtual time, and has a disk, a link and a clock. */
 final class Machine implements Clock, Scheduler, Executor {
 
     /** The wall-clock time at the start of a run. */
@@ -15,6 +15,8 @@ final class Machine implements Clock, Scheduler, Executor {
 
     final String name;
     final NodeDisk disk;
+    final SlowDisk slowDisk;
+    final Uplink uplink;
     private final Run run;
     private long clockErrorMs;
     private OptionalLong frozenClockMs = OptionalLong.empty();
@@ -34,6 +36,8 @@ final class Machine implements Clock, Scheduler, Executor {
         this.name = name;
         this.run = run;
         this.disk = new NodeDisk(this, run);
+        this.slowDisk = new SlowDisk(this, run.time);
+        this.uplink = new Uplink(run.time);
     }
 
     /** Lets the tasks of a new process run. */
@@ -48,6 +52,7 @@ final class Machine implements Clock, Scheduler, Executor {
         incarnation++;
         backlog.clear();
         disk.close();
+        slowDisk.processEnded();
     }
 
     void pause() {
@@ -168,7 +173,7 @@ final class Machine implements Clock, Scheduler, Executor {
     void executeOnDisk(Runnable task) {
         int process = incarnation;
         long delayMs = run.random.nextInt(run.random.nextInt(20) == 0 ? 400 : 20);
-        run.time.after(delayMs, () -> executeOnDisk(process, task));
+        run.time.after(delayMs + slowDisk.fsyncMs(), () -> executeOnDisk(process, task));
     }
 
     @Override

@@ -5,13 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.replicatedlog.Seeds;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.identity.Identity;
-import io.replicatedlog.identity.IdentityFile;
-import io.replicatedlog.log.SampleRecords;
-import io.replicatedlog.log.segments.SegmentedLog;
 import io.replicatedlog.retention.Retention;
 import io.replicatedlog.runtime.LogLines;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -221,22 +216,8 @@ class NoNewLogTest {
         return node.disk.readOnlyMode().reason().orElse("");
     }
 
-    /** Replaces the node's files as the command {@code restore} does. */
     private static void restore(Node node) {
-        if (node.isUp()) {
-            node.loseStorage();
-        }
-        try {
-            try (SegmentedLog log = new SegmentedLog(node.disk.files(), new SegmentedLog.Limits(4_096, 0))) {
-                for (int entry = 0; entry < RESTORED; entry++) {
-                    SampleRecords.append(log, 7, "placed " + entry);
-                }
-                log.force();
-            }
-            IdentityFile.create(node.disk.files(), Identity.restored(new UUID(7, 7), RESTORED, 7));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        RestoredEntries.restore(node, RESTORED, 10);
     }
 
     private static void forEachSeed(int count, Consumer<Nodes> test) {

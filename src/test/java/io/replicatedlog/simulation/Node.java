@@ -1,6 +1,7 @@
 package io.replicatedlog.simulation;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.election.Leadership;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
@@ -122,6 +123,18 @@ final class Node {
         factory.given.put(property, value);
     }
 
+    /** Lets the present task wait for fsyncs, if the disk is slow. */
+    void fsync(int count) {
+        machine.slowDisk.fsync(count, process.replica());
+    }
+
+    /** Lets the present task wait for the replica's monitor, if another task holds it during an fsync. */
+    void awaitReplica() {
+        if (process != null) {
+            machine.slowDisk.awaitMonitor(process.replica());
+        }
+    }
+
     // --- faults
 
     /** Kills the process. The disk keeps all writes. */
@@ -198,12 +211,21 @@ final class Node {
         return factory.streamIndex;
     }
 
+    /** The outcomes of the elections that this node has started. */
+    List<Leadership.Outcome> elections() {
+        return factory.elections;
+    }
+
     boolean isUp() {
         return machine.isUp();
     }
 
     boolean isPrimary() {
         return isUp() && process.primaryLog().isEstablished();
+    }
+
+    boolean acceptsAppends() {
+        return isPrimary() && disk.readOnlyMode().reason().isEmpty();
     }
 
     Log log() {

@@ -1,6 +1,7 @@
 package io.replicatedlog.simulation;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.Heartbeats;
 import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.IdentityStore;
@@ -18,6 +19,7 @@ import io.replicatedlog.streams.FaultyStore;
 import io.replicatedlog.streams.IndexLimits;
 import io.replicatedlog.streams.SortedStore;
 import io.replicatedlog.tracing.Tracing;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,9 @@ final class NodeFactory {
 
     /** Settings of a directed test, which override the drawn ones. */
     final Map<String, Object> given = new HashMap<>();
+
+    /** The outcomes of the elections that this node has started. */
+    final List<Leadership.Outcome> elections = new ArrayList<>();
 
     private final Node node;
     private final Cluster cluster;
@@ -79,7 +84,12 @@ final class NodeFactory {
                         run.pace.keysMs(),
                         run.pace.retentionMs()),
                 Tracing.none(),
-                new ReplicatedLogNode.Listener() {});
+                new ReplicatedLogNode.Listener() {
+                    @Override
+                    public void electionEnded(Leadership.Outcome outcome) {
+                        elections.add(outcome);
+                    }
+                });
     }
 
     /** Draws the settings. Some of them change with each start. */
@@ -97,7 +107,7 @@ final class NodeFactory {
         }
         settings.put("replicatedlog.storage", run.kind.isInMemory() ? "memory" : "file");
         settings.put("replicatedlog.election-timeout-ms", run.pace.electionTimeoutMs());
-        settings.put("REQUEST_TIMEOUT_MILLISECONDS", Wire.CALL_TIMEOUT_MS);
+        settings.put("REQUEST_TIMEOUT_MILLISECONDS", run.pace.callTimeoutMs());
         settings.put("HEALTHCHECK_PERIOD_MILLISECOND", run.pace.heartbeatMs());
         settings.put("replicatedlog.max-batch-entries", 8);
         settings.put("replicatedlog.max-batch-bytes", 300 + run.random.nextInt(700));
@@ -162,22 +172,24 @@ final class NodeFactory {
 
             @Override
             public IdentityStore voted(IdentityStore identity) {
-                return new IdentityStore() {
-                    @Override
-                    public Identity load() {
-                        return identity.load();
-                    }
-
+                return new SlowIdentity(identity, node, true) {
                     @Override
                     public Identity update(UnaryOperator<Identity> change) {
                         suspendUnlessLocked();
-                        Identity before = identity.load();
-                        Identity changed = identity.update(change);
-                        node.replicationInvariants.checkStoredVote(before, changed);
+                        Identity changed = super.update(before -> {
+                            Identity after = change.apply(before);
+                            node.replicationInvariants.checkStoredVote(before, after);
+                            return after;
+                        });
                         suspendUnlessLocked();
                         return changed;
                     }
                 };
+            }
+
+            @Override
+            public IdentityStore led(IdentityStore identity) {
+                return new SlowIdentity(identity, node, false);
             }
         };
     }
@@ -219,7 +231,7 @@ final class NodeFactory {
     private Peer peerForRepair(Node called) {
         return new RemoteNode(node, called, cluster.wire(node, called)) {
             @Override
-            <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk) {
+            <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk, Wire.Sizes<T> sizes) {
                 return CompletableFuture.completedFuture(effect.get());
             }
         };

@@ -121,7 +121,7 @@ final class Operator {
                 node.replicationInvariants.startNewLog();
             });
             if (run.random.nextInt(4) > 0) {
-                run.time.after(run.random.nextLong(Wire.CALL_TIMEOUT_MS), this::replaceLog);
+                run.time.after(run.random.nextLong(run.pace.callTimeoutMs()), this::replaceLog);
             }
         }
     }

@@ -7,6 +7,7 @@ package io.replicatedlog.simulation;
  */
 record Pace(
         int electionTimeoutMs,
+        int callTimeoutMs,
         int heartbeatMs,
         int backoffBaseMs,
         int backoffCapMs,
@@ -16,10 +17,10 @@ record Pace(
         int diskTimeoutMs) {
 
     /** As a real node with its default settings. */
-    static final Pace REAL = new Pace(1_000, 500, 50, 2_000, 1_000, 5_000, 1_000, 5_000);
+    static final Pace REAL = new Pace(1_000, 2_000, 500, 50, 2_000, 1_000, 5_000, 1_000, 5_000);
 
     /** So fast that a few seconds have many elections. */
     static Pace hurried(Kind kind) {
-        return new Pace(kind.electionTimeoutMs(), 50, 10, 200, 40, 100, 40, 200);
+        return new Pace(kind.electionTimeoutMs(), 100, 50, 10, 200, 40, 100, 40, 200);
     }
 }

@@ -23,6 +23,8 @@ import java.util.function.Supplier;
 /** The calls of one node to another. Checks the invariants of replication and votes in each call. */
 class RemoteNode implements Peer {
 
+    private static final Wire.Sizes<Records> RECORDS = new Wire.Sizes<>(0, Records::sizeInBytes);
+
     private final Node caller;
     private final Node called;
     private final Wire wire;
@@ -56,7 +58,8 @@ class RemoteNode implements Peer {
                             caller.replicationInvariants.checkSameEntries(called, batch, acknowledgement.end());
                             return acknowledgement;
                         },
-                        true)
+                        true,
+                        new Wire.Sizes<>(batch.records().sizeInBytes(), any -> 0))
                 .thenApply(acknowledgement -> {
                     caller.heartbeatInvariants.acknowledged(called);
                     return acknowledgement;
@@ -121,20 +124,24 @@ class RemoteNode implements Peer {
 
     @Override
     public CompletionStage<Records> records(long from, long previousEpoch, int maxBytes) {
-        return call(() -> called.process().replica().read(from, previousEpoch, maxBytes), true);
+        return call(() -> called.process().replica().read(from, previousEpoch, maxBytes), true, RECORDS);
     }
 
     @Override
     public CompletionStage<Records> committed(UUID log, long from, long previousEpoch, int maxBytes) {
-        return call(() -> called.process().replica().committed(log, from, previousEpoch, maxBytes), true);
+        return call(() -> called.process().replica().committed(log, from, previousEpoch, maxBytes), true, RECORDS);
     }
 
-    <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk) {
-        return wire.call(() -> CompletableFuture.completedFuture(effect.get()), needsDisk);
+    private <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk) {
+        return call(effect, needsDisk, Wire.Sizes.small());
+    }
+
+    <T> CompletionStage<T> call(Supplier<T> effect, boolean needsDisk, Wire.Sizes<T> sizes) {
+        return wire.call(() -> CompletableFuture.completedFuture(effect.get()), needsDisk, sizes);
     }
 
     @Override
     public void abort() {
-        // Each call ends by itself after its time-out.
+        wire.abort();
     }
 }

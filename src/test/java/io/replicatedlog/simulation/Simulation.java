@@ -3,6 +3,7 @@ package io.replicatedlog.simulation;
 import io.replicatedlog.checker.History;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /**
@@ -18,7 +19,15 @@ final class Simulation {
 
     /** @throws AssertionError if the log breaks a guarantee, or the cluster does not recover */
     static Report run(Kind kind, Random random) {
-        return Quiet.run(() -> run(new Run(kind, random)));
+        Run run = new Run(kind, random);
+        return Quiet.run(() -> {
+            try (VirtualTime time = run.time) {
+                if (kind == Kind.SLOW) {
+                    time.allowSleep();
+                }
+                return run(run);
+            }
+        });
     }
 
     private static Report run(Run run) {
@@ -42,8 +51,13 @@ final class Simulation {
         FaultSchedule faults = new FaultSchedule(cluster, run);
         faults.start();
         run.repeat(() -> cluster.randomNode().observe());
+        Optional<SlowFaults> slowness =
+                run.kind == Kind.SLOW ? Optional.of(new SlowFaults(cluster, run)) : Optional.empty();
+        slowness.ifPresent(SlowFaults::start);
         run.time.runFor(run.kind.faultsMs());
-        new Recovery(cluster, run).check(faults.heal());
+        Optional<Node> absent = faults.heal();
+        slowness.ifPresent(SlowFaults::checkProgressAndEnd);
+        new Recovery(cluster, run).check(absent);
         List<Node> members = cluster.primary().orElseThrow().members();
         clients.forEach(client -> client.checkHasEverything(members));
         run.time.runFor(0); // reports what these checks found

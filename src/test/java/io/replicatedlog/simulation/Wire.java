@@ -3,15 +3,19 @@ package io.replicatedlog.simulation;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 
 /** The connection on which one machine calls another. Loses, repeats and delays requests and answers. */
 final class Wire {
 
-    static final int CALL_TIMEOUT_MS = 100;
+    /** The size of a message without records. */
+    private static final int SMALL_BYTES = 20;
 
     private final Run run;
     private final Machine caller;
@@ -24,7 +28,18 @@ final class Wire {
     private long answersLostUntilMs;
 
     private boolean isBlocked;
+    private boolean losesAnswers;
     private boolean isRefusing;
+
+    /** The number of times that the caller has aborted its calls. */
+    private int aborts;
+
+    /** The bytes of the records in a call. */
+    record Sizes<T>(int request, ToIntFunction<T> answer) {
+        static <T> Sizes<T> small() {
+            return new Sizes<>(0, any -> 0);
+        }
+    }
 
     Wire(Run run, Machine caller, Machine called) {
         this.run = run;
@@ -48,30 +63,63 @@ final class Wire {
         isBlocked = isOn;
     }
 
+    /** Loses all answers from now on, also after the last fault of the run. */
+    void loseAnswers() {
+        losesAnswers = true;
+    }
+
     /** Refuses all connections until further notice, as a firewall may. */
     void refuse() {
         isRefusing = true;
     }
 
+    /** Ends the calls whose requests are still being sent. */
+    void abort() {
+        aborts++;
+    }
+
+    <T> CompletionStage<T> call(Supplier<CompletionStage<T>> effect, boolean needsDisk) {
+        return call(effect, needsDisk, Sizes.small());
+    }
+
     /**
      * Calls the other machine. The request may arrive late, twice or never. The first result completes the call, unless
-     * the process of the caller has ended.
+     * the process of the caller has ended. As with the real client, no timeout ends the call while its request is being sent.
      *
      * @param effect runs on the other machine. Its stage completes with the answer
      * @param needsDisk whether the effect waits for the disk
      */
-    <T> CompletionStage<T> call(Supplier<CompletionStage<T>> effect, boolean needsDisk) {
+    <T> CompletionStage<T> call(Supplier<CompletionStage<T>> effect, boolean needsDisk, Sizes<T> sizes) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         int sender = caller.incarnation();
-        int receiver = called.incarnation();
         if ((isRefusing || !called.isUp()) && run.time.nowMs() >= Math.max(requestsLostUntilMs, answersLostUntilMs)) {
             run.time.after(
                     latency(),
                     () -> caller.execute(sender, () -> fail(answer, new ConnectException("Connection refused"))));
             return answer;
         }
+        long deadlineMs = run.time.nowMs() + run.pace.callTimeoutMs();
+        int receiver = called.incarnation();
+        int abortsBefore = aborts;
+        BooleanSupplier isWanted = () -> {
+            if (aborts != abortsBefore) {
+                caller.execute(sender, () -> fail(answer, new SocketException("Socket closed")));
+            }
+            return aborts == abortsBefore && caller.incarnation() == sender;
+        };
+        caller.uplink.send(SMALL_BYTES + sizes.request(), isWanted, () -> {
+            deliver(() -> carryOut(effect, answer, sender, sizes), needsDisk, receiver);
+            run.time.after(Math.max(0, deadlineMs - run.time.nowMs()), () -> {
+                if (!answer.isDone()) {
+                    caller.execute(sender, () -> fail(answer, new SocketTimeoutException("no answer in time")));
+                }
+            });
+        });
+        return answer;
+    }
+
+    private void deliver(Runnable request, boolean needsDisk, int receiver) {
         for (int copies = requests(); copies > 0; copies--) {
-            Runnable request = () -> carryOut(effect, answer, sender);
             run.time.after(latency(), () -> {
                 if (needsDisk) {
                     called.executeOnDisk(receiver, request);
@@ -80,19 +128,14 @@ final class Wire {
                 }
             });
         }
-        run.time.after(CALL_TIMEOUT_MS, () -> {
-            if (!answer.isDone()) {
-                caller.execute(sender, () -> fail(answer, new SocketTimeoutException("no answer in time")));
-            }
-        });
-        return answer;
     }
 
     private static void fail(CompletableFuture<?> answer, IOException failure) {
         answer.completeExceptionally(new UncheckedIOException(failure));
     }
 
-    private <T> void carryOut(Supplier<CompletionStage<T>> effect, CompletableFuture<T> answer, int sender) {
+    private <T> void carryOut(
+            Supplier<CompletionStage<T>> effect, CompletableFuture<T> answer, int sender, Sizes<T> sizes) {
         CompletionStage<T> end;
         try {
             end = effect.get();
@@ -100,17 +143,14 @@ final class Wire {
             end = CompletableFuture.failedFuture(e);
         }
         end.whenComplete((result, failure) -> {
-            if (isAnswered()) {
-                run.time.after(
-                        latency(),
-                        () -> caller.execute(sender, () -> {
-                            if (failure == null) {
-                                answer.complete(result);
-                            } else {
-                                answer.completeExceptionally(failure);
-                            }
-                        }));
-            }
+            Runnable complete =
+                    failure == null ? () -> answer.complete(result) : () -> answer.completeExceptionally(failure);
+            long bytes = SMALL_BYTES + (failure == null ? sizes.answer().applyAsInt(result) : 0);
+            called.uplink.send(bytes, () -> !answer.isDone(), () -> {
+                if (isAnswered()) {
+                    run.time.after(latency(), () -> caller.execute(sender, complete));
+                }
+            });
         });
     }
 
@@ -134,6 +174,9 @@ final class Wire {
     }
 
     private boolean isAnswered() {
+        if (losesAnswers) {
+            return false;
+        }
         boolean isLost = !run.isHealed() && (run.time.nowMs() < answersLostUntilMs || run.random.nextInt(10) == 0);
         if (isLost) {
             run.count(Fault.ANSWER_LOST);

@@ -7,6 +7,7 @@
  *   <li>{@link Node} is a node on its {@link Machine}; {@link NodeFactory} connects the product with the simulation.
  *   <li>{@link FaultSchedule} injects faults into {@linkplain NetworkFaults the network}, {@linkplain ProcessFaults
  *       processes} and {@linkplain DiskFaults disks}, and lets an {@link Operator} act meanwhile.
+ *   <li>{@link SlowDisk} and {@link Uplink} make fsyncs and bytes take time; {@link PacedCluster} has them with the real timeouts.
  *   <li>{@link AppendingClient} and {@link ReadingClient} are the clients.
  *   <li>{@link Invariants}, {@link ReplicationInvariants} and {@link LogInvariants} hold at every step.
  *   <li>{@link Recovery} checks the end of a run, with the {@link io.replicatedlog.checker.Checker}.
