@@ -128,7 +128,12 @@ final class FaultLab implements AutoCloseable {
     /** Entries that were trimmed from the start of the log. */
     private final List<String> trimmed = new ArrayList<>();
 
-    private FaultLab(LibertyCluster cluster, List<FaultyPlace> places, NameServer names, Map<String, FaultyLink> byUrl, Random random) {
+    private FaultLab(
+            LibertyCluster cluster,
+            List<FaultyPlace> places,
+            NameServer names,
+            Map<String, FaultyLink> byUrl,
+            Random random) {
         this.cluster = cluster;
         this.places = places;
         this.names = names;
@@ -175,7 +180,8 @@ final class FaultLab implements AutoCloseable {
                 names.set(URI.create(named).getHost(), places.get(0).gateway());
                 return named;
             };
-            LibertyCluster cluster = LibertyCluster.prepare(name, LibertyCluster.with(environment, names.environment()), forNodes, via);
+            LibertyCluster cluster =
+                    LibertyCluster.prepare(name, LibertyCluster.with(environment, names.environment()), forNodes, via);
             opened.add(cluster);
             cluster.primary().advertise(via.apply(cluster.primary().url()));
             return new FaultLab(cluster.start(), places, names, byUrl, random);
@@ -284,7 +290,8 @@ final class FaultLab implements AutoCloseable {
                     slow.back.delay(100);
                 });
             case LINK_1_MBIT -> link.there.limit(125_000);
-            case UPLINKS_THIN -> places.forEach(each -> each.network.orElseThrow().limit(1 + random.nextInt(5)));
+            case UPLINKS_THIN ->
+                places.forEach(each -> each.network.orElseThrow().limit(1 + random.nextInt(5)));
             case NODE_PARTITIONED -> place.network.orElseThrow().partition();
             case PACKETS_LOST ->
                 places.forEach(each -> each.network.orElseThrow().lose());
@@ -388,7 +395,8 @@ final class FaultLab implements AutoCloseable {
 
     private void stallDisks(List<LibertyNode> together) {
         Duration stall = Duration.ofMillis(1_000 + random.nextInt(4_000));
-        together.forEach(node -> places.get(cluster.nodes().indexOf(node)).fsyncs.orElseThrow().stall(stall));
+        together.forEach(node ->
+                places.get(cluster.nodes().indexOf(node)).fsyncs.orElseThrow().stall(stall));
     }
 
     /** Starts a tracer; a process has one tracer at a time, so a later fault replaces an earlier one. */

@@ -94,7 +94,9 @@ final class RestoreDrill implements AutoCloseable {
             host.node().close();
             Command.run("rm", "-rf", host.node().data().toString());
         }
-        assertThat(new EmbeddedCommand("restore", archive + "/", first().node().data().toString()).output())
+        assertThat(new EmbeddedCommand(
+                                "restore", archive + "/", first().node().data().toString())
+                        .output())
                 .contains("to before " + ENTRIES);
         first().uplink().cut();
         first().uplink().limit(mbitPerSecond);
@@ -134,7 +136,8 @@ final class RestoreDrill implements AutoCloseable {
 
     /** The table's columns begin with NODE, ROLE, HEALTH and END. */
     private static int endIn(String status, Host host) {
-        Matcher row = Pattern.compile(Pattern.quote(host.url()) + " +\\S+ +\\S+ +([0-9]+) ").matcher(status);
+        Matcher row = Pattern.compile(Pattern.quote(host.url()) + " +\\S+ +\\S+ +([0-9]+) ")
+                .matcher(status);
         assertThat(row.find()).as("the end of %s in:%n%s", host.url(), status).isTrue();
         return Integer.parseInt(row.group(1));
     }
@@ -167,9 +170,13 @@ final class RestoreDrill implements AutoCloseable {
     /** Asks for readiness first, because a node's log can only have grown by the time of the second call. */
     private static void assertServesOnlyTheWholeLog(Host host) {
         boolean isReady = host.getsClients();
-        host.state().filter(state -> isReady || isPrimary(state)).ifPresent(state -> assertThat(state.getInt("end"))
-                .as("the entries on %s, which is %s and %s", host, state.get("role"), isReady ? "ready" : "not ready")
-                .isGreaterThanOrEqualTo(ENTRIES));
+        host.state()
+                .filter(state -> isReady || isPrimary(state))
+                .ifPresent(state -> assertThat(state.getInt("end"))
+                        .as(
+                                "the entries on %s, which is %s and %s",
+                                host, state.get("role"), isReady ? "ready" : "not ready")
+                        .isGreaterThanOrEqualTo(ENTRIES));
     }
 
     private static boolean isPrimary(JsonObject state) {

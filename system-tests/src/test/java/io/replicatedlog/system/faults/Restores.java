@@ -39,7 +39,8 @@ class Restores {
 
         @Override
         public String toString() {
-            return fault + (fault == Fault.THROTTLED ? " to " + mbitPerSecond + " Mbit/s" : "") + " for " + lastsMs + " ms";
+            return fault + (fault == Fault.THROTTLED ? " to " + mbitPerSecond + " Mbit/s" : "") + " for " + lastsMs
+                    + " ms";
         }
     }
 

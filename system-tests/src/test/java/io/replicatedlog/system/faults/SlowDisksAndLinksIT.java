@@ -106,10 +106,14 @@ class SlowDisksAndLinksIT {
             awaitProgress(load);
 
             secondaries.forEach(host -> host.disk().stall(Duration.ofMillis(1_800)));
-            await("both disks stall").atMost(LIMIT).until(() -> secondaries.stream()
-                    .allMatch(host -> host.disk().isStalled()));
-            await("both stalls end").atMost(LIMIT).until(() -> secondaries.stream()
-                    .noneMatch(host -> host.disk().isStalled()));
+            await("both disks stall")
+                    .atMost(LIMIT)
+                    .until(() ->
+                            secondaries.stream().allMatch(host -> host.disk().isStalled()));
+            await("both stalls end")
+                    .atMost(LIMIT)
+                    .until(() ->
+                            secondaries.stream().noneMatch(host -> host.disk().isStalled()));
 
             awaitProgress(load);
         }

@@ -110,7 +110,8 @@ public final class ThrottledCluster implements AutoCloseable {
                     name, "node" + (i + 1), settings, new LibertyNode.Place(uplink.address(), launcher, Map.of()));
             opened.add(0, node);
             node.useFilesOfInit(files, urls.get(i));
-            LogClient admin = new LogClient(urls.get(i), CLIENT_LIMIT).with(trust).with(token);
+            LogClient admin =
+                    new LogClient(urls.get(i), CLIENT_LIMIT).with(trust).with(token);
             hosts.add(new Host(node, urls.get(i), admin, disk, uplink));
         }
     }
