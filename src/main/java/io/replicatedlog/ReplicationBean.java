@@ -5,7 +5,10 @@ import io.replicatedlog.election.ElectionMeters;
 import io.replicatedlog.election.Leadership;
 import io.replicatedlog.heartbeat.HeartbeatClients;
 import io.replicatedlog.heartbeat.Heartbeats;
+import io.replicatedlog.heartbeat.LastContact;
+import io.replicatedlog.heartbeat.Quorum;
 import io.replicatedlog.identity.Member;
+import io.replicatedlog.identity.Members;
 import io.replicatedlog.primary.ReplicationMeters;
 import io.replicatedlog.primary.SecondaryReplicator;
 import io.replicatedlog.protocol.Peer;
@@ -32,6 +35,7 @@ import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,6 +56,7 @@ public class ReplicationBean {
 
     private static final long KEYS_MS = 1_000;
     private static final long RETENTION_MS = 5_000;
+    private static final long CONTACT_MS = 250;
 
     @Inject
     private NodeRules rules;
@@ -89,6 +94,8 @@ public class ReplicationBean {
     /** The members for which {@link #openClients} has run. */
     private final Set<Member> opened = ConcurrentHashMap.newKeySet();
 
+    private final LastContact lastContact = new LastContact(Clock.SYSTEM);
+
     private PeerConnections peers;
     private HeartbeatClients heartbeats;
     private DataDirectory directory;
@@ -99,7 +106,10 @@ public class ReplicationBean {
         // Each secondary has its own tasks, so a slow one delays no other.
         Executor replicators = threads.neverRefusing(executor);
         peers = new PeerConnections(config);
-        heartbeats = new HeartbeatClients(config, rules::heard);
+        heartbeats = new HeartbeatClients(config, (member, reported) -> {
+            lastContact.answered(member);
+            rules.heard(member, reported);
+        });
         directory = new DataDirectory(config, threads, peers::peer);
         node = new ReplicatedLogNode(
                 config,
@@ -200,6 +210,23 @@ public class ReplicationBean {
     public void start() {
         directory.start();
         node.start();
+        threads.every(CONTACT_MS, this::noteContact);
+    }
+
+    private void noteContact() {
+        Optional<Members> led = node.primaryLog().members(); // empty unless this node is the primary
+        if (node.leadership().hasPrimary()) {
+            led.ifPresentOrElse(
+                    members -> lastContact.leads(
+                            members.without(new Member(config.url())),
+                            Quorum.of(members.list().size(), config.quorum())),
+                    lastContact::follows);
+        }
+    }
+
+    /** The time of this node's {@link LastContact} with its cluster. */
+    public long lastContactMs() {
+        return lastContact.timeMs();
     }
 
     @PreDestroy

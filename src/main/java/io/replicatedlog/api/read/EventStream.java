@@ -8,15 +8,15 @@ import io.replicatedlog.reading.OtherLogException;
 import io.replicatedlog.time.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.logging.Logger;
 
 /**
  * Sends events to one client as server-sent events. Uses a thread only while it sends. A text without an entry follows after each
  * {@value #HEARTBEAT_MS} ms of silence, to detect a disconnected client; the first one is sent at once and confirms the connection. The
- * stream ends when the node has been cut off from the cluster for more than {@value #CUT_OFF_MS} ms, because it would miss new entries.
+ * stream ends when the node has been cut off from the cluster for {@value #CUT_OFF_MS} ms, because it would miss new entries.
  *
  * <p>Not thread-safe: runs do not overlap.
  */
@@ -35,6 +35,7 @@ final class EventStream implements Runnable {
     private final boolean asJson;
     private final Node node;
     private final Clock clock;
+    private final long startMs;
     private final long untilMs;
     private final OutputStream client;
     private final Executor executor;
@@ -43,17 +44,15 @@ final class EventStream implements Runnable {
     /** The time of the last text. */
     private long sentMs;
 
-    /** The time when the node was first seen to be cut off; empty while it is connected. */
-    private OptionalLong cutOffMs = OptionalLong.empty();
-
     /**
      * The state of the node that ends a stream.
      *
      * @param mustEnd whether the node stops, or has revoked the client's token
      * @param hasPrimary whether the node receives heartbeats from a primary, or is a primary with a quorum; otherwise it
      *     is cut off
+     * @param lastContactMs when the node last heard from its primary or its quorum, on the clock
      */
-    record Node(BooleanSupplier mustEnd, BooleanSupplier hasPrimary) {}
+    record Node(BooleanSupplier mustEnd, BooleanSupplier hasPrimary, LongSupplier lastContactMs) {}
 
     /**
      * @param asJson as for {@link EntryJson#of(io.replicatedlog.log.Entry, boolean)}
@@ -74,6 +73,7 @@ final class EventStream implements Runnable {
         this.asJson = asJson;
         this.node = node;
         this.clock = clock;
+        this.startMs = clock.nowMs();
         this.untilMs = untilMs;
         this.client = client;
         this.executor = executor;
@@ -119,20 +119,18 @@ final class EventStream implements Runnable {
             if (clock.nowMs() - sentMs >= HEARTBEAT_MS) {
                 send(ReadFormat.Events.idle(cursor));
             }
-            if (isCutOffForLong()) {
+            long nowMs = clock.nowMs();
+            long wakeMs = Math.min(sentMs + HEARTBEAT_MS, untilMs);
+            long cutOffMs = Math.max(startMs, node.lastContactMs().getAsLong()) + CUT_OFF_MS;
+            if (nowMs < cutOffMs) {
+                wakeMs = Math.min(wakeMs, cutOffMs);
+            } else if (!node.hasPrimary().getAsBoolean()) {
                 return false;
             }
-            cursor.await(Math.max(0, Math.min(sentMs + HEARTBEAT_MS, untilMs) - clock.nowMs()))
-                    .thenRunAsync(() -> run(this::sendAll), executor);
+            cursor.await(Math.max(0, wakeMs - nowMs)).thenRunAsync(() -> run(this::sendAll), executor);
             return true;
         }
         return false;
-    }
-
-    private boolean isCutOffForLong() {
-        long nowMs = clock.nowMs();
-        cutOffMs = node.hasPrimary().getAsBoolean() ? OptionalLong.empty() : OptionalLong.of(cutOffMs.orElse(nowMs));
-        return cutOffMs.isPresent() && nowMs - cutOffMs.getAsLong() > CUT_OFF_MS;
     }
 
     /** A part of the stream; returns whether the stream continues. */

@@ -1,6 +1,7 @@
 package io.replicatedlog.api.read;
 
 import io.replicatedlog.ReplicatedLogNode;
+import io.replicatedlog.ReplicationBean;
 import io.replicatedlog.access.Permit;
 import io.replicatedlog.api.ClientAccess;
 import io.replicatedlog.api.LastEntries;
@@ -31,6 +32,9 @@ class EventStreams {
 
     @Inject
     private ReplicatedLogNode node;
+
+    @Inject
+    private ReplicationBean replication;
 
     @Inject
     private Subscriptions subscriptions;
@@ -82,7 +86,8 @@ class EventStreams {
                             () -> node.readers().isClosed()
                                     || permit.isRevoked()
                                     || !last.map(node.witnesses()::has).orElse(true),
-                            node.leadership()::hasPrimary),
+                            node.leadership()::hasPrimary,
+                            replication::lastContactMs),
                     Clock.SYSTEM,
                     Clock.SYSTEM.nowMs() + forMs,
                     answer,

@@ -31,6 +31,7 @@ class EventStreamTest {
 
     private final ManualTime time = new ManualTime();
     private boolean isLed = true;
+    private long lastContactMs = time.nowMs();
 
     @Test
     void shouldSendTheEndOfAnEmptyLogAtOnce() {
@@ -108,7 +109,7 @@ class EventStreamTest {
         openUntil(0, time, Long.MAX_VALUE, client);
         isLed = false;
         append("a");
-        time.advance(10_000);
+        time.advance(9_999);
         append("b");
         assertThat(ends).hasValue(0);
 
@@ -121,6 +122,29 @@ class EventStreamTest {
     }
 
     @Test
+    void shouldEndTenSecondsAfterTheLastContactAlthoughThePrimaryNoticesLater() {
+        open(0, HOUR_MS, client);
+        node.time.advance(1_234);
+        lastContactMs = node.time.nowMs();
+        node.time.advance(7_500);
+        isLed = false;
+
+        node.time.advance(2_499);
+        assertThat(ends).hasValue(0);
+        node.time.advance(1);
+        assertThat(ends).hasValue(1);
+    }
+
+    @Test
+    void shouldContinueWhileTheNodeHasAPrimaryWhoseHeartbeatsAreRare() {
+        open(0, HOUR_MS, client);
+
+        node.time.advance(60_000);
+
+        assertThat(ends).hasValue(0);
+    }
+
+    @Test
     void shouldContinueIfTheNodeWasIsolatedBriefly() {
         openUntil(0, time, Long.MAX_VALUE, client);
         for (int i = 0; i < 3; i++) {
@@ -130,6 +154,7 @@ class EventStreamTest {
             isLed = true;
             append("led");
             time.advance(9_000);
+            lastContactMs = time.nowMs();
         }
 
         assertThat(ends).hasValue(0);
@@ -141,7 +166,7 @@ class EventStreamTest {
 
     private void openUntil(long first, Clock clock, long untilMs, OutputStream out) {
         Cursor cursor = node.reads.follow(node.wholeLog, first);
-        EventStream.Node state = new EventStream.Node(readers::isClosed, () -> isLed);
+        EventStream.Node state = new EventStream.Node(readers::isClosed, () -> isLed, () -> lastContactMs);
         new EventStream(cursor, false, state, clock, untilMs, out, Runnable::run, ends::incrementAndGet).run();
     }
 
