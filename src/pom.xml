@@ -284,7 +284,7 @@
         <configuration>
           <workingDirectory>${project.basedir}/..</workingDirectory>
           <!-- Lincheck extends the boot class path, about which a JVM that shares classes prints a warning. -->
-          <argLine>-Xshare:off @{argLine}</argLine>
+          <argLine>-Xshare:off --add-opens=java.base/java.net=ALL-UNNAMED @{argLine}</argLine>
           <forkCount>2</forkCount>
           <!-- The package of the longest, the simulation, comes early. -->
           <runOrder>reversealphabetical</runOrder>

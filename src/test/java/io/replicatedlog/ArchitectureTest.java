@@ -73,6 +73,7 @@ class ArchitectureTest {
         DEPENDENCIES.put("time", List.of());
         DEPENDENCIES.put("settings", List.of("log"));
         DEPENDENCIES.put("threads", List.of("time"));
+        DEPENDENCIES.put("dns", List.of("threads", "time"));
         DEPENDENCIES.put("runtime", List.of("log"));
         DEPENDENCIES.put("tls", List.of("calls", "settings"));
         DEPENDENCIES.put("rules", List.of("identity", "log", "settings", "time"));
@@ -186,6 +187,7 @@ class ArchitectureTest {
                         NODE,
                         "channel",
                         "access",
+                        "dns",
                         "metrics",
                         "http",
                         "backup",
@@ -215,6 +217,7 @@ class ArchitectureTest {
                         "storage",
                         "api",
                         "access",
+                        "dns",
                         "http",
                         "election",
                         "primary",

@@ -3,6 +3,8 @@ package io.replicatedlog.api;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.logging.Level.FINE;
 
+import io.replicatedlog.dns.MemberAddresses;
+import io.replicatedlog.dns.MemberLookups;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.Problem;
 import io.replicatedlog.http.ProblemType;
@@ -18,12 +20,11 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,6 +61,9 @@ public class Forwarder {
 
     @Inject
     private NodeThreads threads;
+
+    @Inject
+    private MemberLookups lookups;
 
     private HttpClient client;
 
@@ -100,8 +104,8 @@ public class Forwarder {
                 .header(FORWARDED, config.url().toString())
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         headers.forEach((name, values) -> values.forEach(value -> request.header(name, value)));
-        CompletableFuture<HttpResponse<byte[]>> sent =
-                client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+        CompletableFuture<HttpResponse<byte[]>> sent = lookups.addresses()
+                .callAny(node, () -> client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
         CompletableFuture<Answer> answer = sent.thenApply(Forwarder::answer);
         Runnable cancelTimeout =
                 threads.answers().after(timeoutMs, () -> answer.completeExceptionally(new TimeoutException()));
@@ -156,9 +160,13 @@ public class Forwarder {
     public static BadRequestProblem unanswered(String primary, String advice, Throwable failure) {
         Throwable cause = Failure.unwrap(failure);
         LOG.log(FINE, cause, () -> primary + " did not answer a forwarded request");
-        return cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
-                ? new BadRequestProblem(
-                        ProblemType.PRIMARY_UNKNOWN, primary + " cannot be reached; try again in a moment")
-                : new BadRequestProblem(ProblemType.OUTCOME_UNKNOWN, primary + " did not answer; " + advice);
+        if (!MemberAddresses.hasNotConnected(cause)) {
+            return new BadRequestProblem(ProblemType.OUTCOME_UNKNOWN, primary + " did not answer; " + advice);
+        }
+        String why = Failure.rootOf(cause) instanceof UnresolvedAddressException
+                ? ", because the DNS lookup of its name fails"
+                : "";
+        return new BadRequestProblem(
+                ProblemType.PRIMARY_UNKNOWN, primary + " cannot be reached" + why + "; try again in a moment");
     }
 }

@@ -5,8 +5,10 @@ import static java.util.logging.Level.SEVERE;
 
 import io.replicatedlog.ReplicatedLogNode;
 import io.replicatedlog.ReplicationBean;
+import io.replicatedlog.dns.MemberLookups;
 import io.replicatedlog.fatal.BrokenClasses;
 import io.replicatedlog.heartbeat.Quorum;
+import io.replicatedlog.identity.Member;
 import io.replicatedlog.identity.Members;
 import io.replicatedlog.log.StorageException;
 import io.replicatedlog.runtime.FileLimit;
@@ -23,6 +25,7 @@ import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.Startup;
 import jakarta.enterprise.inject.Instance;
 import jakarta.inject.Inject;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -66,6 +69,9 @@ public class NodeStartup {
     @Inject
     private NodeThreads threads;
 
+    @Inject
+    private MemberLookups lookups;
+
     void start(@Observes @Priority(LIBRARY_BEFORE) Startup startup) {
         try {
             start(StartChecks.checked(Settings.of(settings), configured::get));
@@ -101,10 +107,20 @@ public class NodeStartup {
         if (!Boolean.parseBoolean(System.getenv("LIBERTY_DEV_MODE"))) { // where each save replaces class files
             BrokenClasses.whenFound(NodeStartup::exit);
         }
+        ReplicatedLogNode assembled = node.get();
+        lookups.start(() -> otherMembers(assembled, config));
         replication.start();
         stop.register();
-        reportReadiness(node.get());
+        reportReadiness(assembled);
         new IdleHeap().watch(threads);
+    }
+
+    /** The stored members with their learners, or the configured ones until this node has a list. */
+    private static List<URI> otherMembers(ReplicatedLogNode node, NodeConfig config) {
+        Members members = node.storage().identity().load().members().orElseGet(() -> Members.of(config.members()));
+        return members.receivers(new Member(config.url())).stream()
+                .map(Member::url)
+                .toList();
     }
 
     private void reportReadiness(ReplicatedLogNode started) {

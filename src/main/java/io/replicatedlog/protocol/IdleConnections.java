@@ -14,7 +14,7 @@ import java.util.logging.Logger;
  * telling either side. A call on it would wait for its whole time-out, which is longer than that of an election.
  *
  * <p>The REST client has no setting for this. Its {@code connectionTTL} also ends busy connections, so replication would
- * depend on DNS and on new handshakes all the time. Its pool has the right method, but the platform hides the pool's
+ * depend on new handshakes all the time. Its pool has the right method, but the platform hides the pool's
  * classes from applications; hence the reflection. Thread-safe.
  */
 public final class IdleConnections implements ClientRequestFilter {

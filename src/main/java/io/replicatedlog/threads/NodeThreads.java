@@ -64,6 +64,7 @@ public class NodeThreads implements Executor, Scheduler {
     private ThreadPoolExecutor answering;
     private ThreadPoolExecutor bodies;
     private ThreadPoolExecutor reading;
+    private ThreadPoolExecutor lookingUp;
     private RetryingExecutor readers;
     private RetryingExecutor threads;
     private RetryingExecutor answers;
@@ -85,6 +86,8 @@ public class NodeThreads implements Executor, Scheduler {
         answering.setRejectedExecutionHandler((task, stopped) -> task.run()); // the last clients are answered, too
         answers = new RetryingExecutor(answering, this::schedule);
         bodies = new ThreadPoolExecutor(0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), threadFactory);
+        lookingUp = new ThreadPoolExecutor(
+                0, MAX_THREADS, IDLE_S, SECONDS, new SynchronousQueue<>(), NodeThreads::forLookups);
         reading = new ThreadPoolExecutor(busy, busy, IDLE_S, SECONDS, new LinkedBlockingQueue<>(), threadFactory);
         reading.allowCoreThreadTimeOut(true);
         readers = new RetryingExecutor(reading, this::schedule);
@@ -96,6 +99,13 @@ public class NodeThreads implements Executor, Scheduler {
         serverPool = ServerPool.behind(executor);
         serverPool.ifPresent(server -> pools.add(new ElasticPool("requests", server, few, MAX_THREADS)));
         schedule(0, () -> look(pools));
+    }
+
+    /** Not a managed thread, because those run no task until the application has started. */
+    private static Thread forLookups(Runnable task) {
+        Thread thread = new Thread(task, "dns-lookup");
+        thread.setDaemon(true);
+        return thread;
     }
 
     private ThreadPoolExecutor started(int size) {
@@ -130,6 +140,7 @@ public class NodeThreads implements Executor, Scheduler {
     @PreDestroy
     void stop() {
         bodies.shutdownNow();
+        lookingUp.shutdownNow();
         reading.shutdownNow().forEach(answers::execute); // the remaining tasks end their streams
         answering.shutdown();
         tasks.shutdown();
@@ -166,6 +177,11 @@ public class NodeThreads implements Executor, Scheduler {
     /** Threads that read the bodies of slow senders, and the channel from the primary. Refuses a task while all of them are busy. */
     public Executor bodies() {
         return task -> bodies.execute(() -> BrokenClasses.run(task));
+    }
+
+    /** Threads for DNS lookups. Each lookup has its own, so one that hangs delays no other task. */
+    public Executor lookups() {
+        return new RetryingExecutor(lookingUp, this::schedule);
     }
 
     /**

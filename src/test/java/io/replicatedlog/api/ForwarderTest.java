@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.replicatedlog.api.Forwarder.Answer;
 import io.replicatedlog.http.ProblemType;
+import java.net.ConnectException;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +33,15 @@ class ForwarderTest {
         Answer answer = answer(status, body);
 
         assertThat(Forwarder.fromNode(answer)).isSameAs(answer);
+    }
+
+    @Test
+    void shouldNameDnsIfThePrimaryHasNoAddress() {
+        Throwable failure = new ConnectException().initCause(new UnresolvedAddressException());
+
+        assertThat(Forwarder.unanswered("The primary", "repeat it", failure))
+                .hasMessageContaining("DNS lookup")
+                .matches(problem -> ProblemMapper.problem(problem).type() == ProblemType.PRIMARY_UNKNOWN);
     }
 
     private static Answer answer(int status, String body) {

@@ -13,6 +13,7 @@ import io.replicatedlog.system.fixture.KeyStores;
 import io.replicatedlog.system.fixture.LibertyCluster;
 import io.replicatedlog.system.fixture.LibertyNode;
 import io.replicatedlog.system.fixture.LogClient;
+import io.replicatedlog.system.fixture.OtherJava;
 import io.replicatedlog.system.fixture.Pause;
 import io.replicatedlog.system.fixture.RawHttp;
 import io.replicatedlog.system.fixture.SharedCluster;
@@ -20,22 +21,18 @@ import jakarta.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -59,8 +56,6 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
 
     /** Long enough for the node to find no more bytes. */
     private static final int PACKET_GAP_MS = 3;
-
-    private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
 
     /** @param answer a part of the answer that only the whole body gives */
     record Route(String path, String type, byte[] body, String answer, List<String> entries) {
@@ -121,7 +116,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
 
     @BeforeAll
     static void startOtherNode() throws IOException {
-        otherJava = otherJava();
+        otherJava = OtherJava.home();
         other = LibertyCluster.node(
                 "bodies",
                 "other",
@@ -166,7 +161,7 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
     @FieldSource("ROUTES")
     void shouldReadTheWholeBodyOnAnotherJava(Route route) throws IOException {
         assumeTrue(otherJava.isPresent(), "No other Java is under /usr/lib/jvm; set OTHER_JAVA_HOME to Java 25");
-        assertThat(other.log()).contains("version " + version(otherJava.orElseThrow()));
+        assertThat(other.log()).contains("version " + OtherJava.version(otherJava.orElseThrow()));
 
         assertEveryCut(route, other);
     }
@@ -301,31 +296,5 @@ class BodiesIT extends SharedCluster.HealedBeforeEach {
                 .addLogRecordsBuilder()
                 .setBody(AnyValue.newBuilder().setStringValue(text)));
         return request.build().toByteArray();
-    }
-
-    private static Optional<Path> otherJava() throws IOException {
-        String named = System.getenv("OTHER_JAVA_HOME");
-        Path installed = Path.of("/usr/lib/jvm");
-        if (named != null || !Files.isDirectory(installed)) {
-            return Optional.ofNullable(named).map(Path::of);
-        }
-        try (Stream<Path> homes = Files.list(installed)) {
-            return homes.filter(home -> Files.exists(home.resolve("release")))
-                    .filter(home -> version(home) >= 17
-                            && version(home) != Runtime.version().feature())
-                    .max(Comparator.comparingInt(BodiesIT::version));
-        }
-    }
-
-    private static int version(Path javaHome) {
-        try {
-            return VERSION.matcher(Files.readString(javaHome.resolve("release")))
-                    .results()
-                    .mapToInt(found -> Integer.parseInt(found.group(1)))
-                    .findFirst()
-                    .orElse(0);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }
