@@ -16,6 +16,7 @@ import io.replicatedlog.threads.NodeThreads;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.HttpMethod;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 import java.io.IOException;
@@ -28,8 +29,10 @@ import java.nio.channels.UnresolvedAddressException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Logger;
 
 /**
@@ -64,6 +67,11 @@ public class Forwarder {
 
     @Inject
     private MemberLookups lookups;
+
+    /** The parts of each {@link RequestId}. */
+    private final String sender = UUID.randomUUID().toString();
+
+    private final AtomicLong requests = new AtomicLong();
 
     private HttpClient client;
 
@@ -104,6 +112,9 @@ public class Forwarder {
                 .header(FORWARDED, config.url().toString())
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         headers.forEach((name, values) -> values.forEach(value -> request.header(name, value)));
+        if (!HttpMethod.GET.equals(method)) {
+            request.header(RequestId.HEADER, new RequestId(sender, requests.getAndIncrement()).toString());
+        }
         CompletableFuture<HttpResponse<byte[]>> sent = lookups.addresses()
                 .callAny(node, () -> client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
         CompletableFuture<Answer> answer = sent.thenApply(Forwarder::answer);
