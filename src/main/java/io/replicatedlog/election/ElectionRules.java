@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -66,6 +67,7 @@ final class ElectionRules {
     private final Supplier<Optional<Members>> members;
     private final Supplier<Optional<URI>> lastPrimary;
     private final Supplier<OptionalInt> sufficientVotes;
+    private final LongSupplier fsyncMs;
     private final Clock clock;
     private final RandomGenerator random;
 
@@ -101,6 +103,11 @@ final class ElectionRules {
 
     private int refusedProbes;
 
+    /** The epoch whose primary would have granted the last probe as a pre-vote, and the time of that; else {@code null}. */
+    private Epoch withoutQuorum;
+
+    private long withoutQuorumMs;
+
     /** Set from a heartbeat until a pre-vote was repeated early. */
     private boolean mayAskAgain;
 
@@ -133,8 +140,10 @@ final class ElectionRules {
     /** Set from the decision to start an election until this node's own vote is on disk. The node is a candidate already. */
     private boolean isStoringOwnVote;
 
-    /** The epoch of this node's last candidacy. */
+    /** The epoch of this node's last candidacy, and the time at which it began to store its vote for that. */
     private long ownEpoch;
+
+    private long ownEpochMs;
 
     /** The start of the election, or the last time at which a member proved to be still working on its vote. */
     private long voteAwaitedMs;
@@ -196,12 +205,14 @@ final class ElectionRules {
      * @param members the newest known members; must take no lock
      * @param lastPrimary the primary that this node has followed last; must take no lock
      * @param sufficientVotes the number of votes that an operator has declared sufficient; must take no lock
+     * @param fsyncMs the time of this node's last fsync; must take no lock
      */
     ElectionRules(
             Leadership.Settings settings,
             Supplier<Optional<Members>> members,
             Supplier<Optional<URI>> lastPrimary,
             Supplier<OptionalInt> sufficientVotes,
+            LongSupplier fsyncMs,
             Clock clock,
             RandomGenerator random) {
         this.settings = settings;
@@ -209,6 +220,7 @@ final class ElectionRules {
         this.members = members;
         this.lastPrimary = lastPrimary;
         this.sufficientVotes = sufficientVotes;
+        this.fsyncMs = fsyncMs;
         this.clock = clock;
         this.random = random;
         this.processStartMs = clock.nowMs();
@@ -346,8 +358,16 @@ final class ElectionRules {
 
     /** Returns whether this node is a candidate itself, or supports another node than this one. */
     synchronized boolean awaitsAnotherThan(UUID candidate) {
-        return holdsOffRivals(ownEpoch)
-                || supported != null && !supported.equals(candidate) && clock.nowMs() - supportedMs < timeoutMs;
+        return holdsOffRivals(ownEpoch) || isSupporting() && !supported.equals(candidate);
+    }
+
+    /** Returns whether this node, or one that it supports, is working on a new epoch. */
+    synchronized boolean awaitsElection() {
+        return holdsOffRivals(ownEpoch) || isSupporting();
+    }
+
+    private boolean isSupporting() {
+        return supported != null && clock.nowMs() - supportedMs < timeoutMs;
     }
 
     /** Returns whether a heartbeat arrived within the election time-out. */
@@ -393,6 +413,16 @@ final class ElectionRules {
         return place() * timeoutMs / TURNS_PER_TIMEOUT;
     }
 
+    /**
+     * The time until the election timer expires. A node with a slow disk waits for up to half a time-out longer, so that a quick one
+     * goes first: as a candidate, it would make all others wait for its fsyncs.
+     */
+    private long timerLeftMs() {
+        long slowMs = fsyncMs.getAsLong();
+        long deferredMs = slowMs < timeoutMs / TURNS_PER_TIMEOUT ? 0 : Math.min(slowMs, timeoutMs / 2);
+        return timerStartMs + timerLengthMs + deferredMs - clock.nowMs();
+    }
+
     /** A delay from 0 to below the span. Chance decides where turns have failed, or the nodes' timers have no common start. */
     private long randomMs(long spanMs) {
         return random.nextLong(spanMs);
@@ -405,7 +435,7 @@ final class ElectionRules {
 
     /** The time until the election timer expires, if that is before the next tick. The caller then adds a tick. */
     synchronized OptionalLong expiresSoonMs() {
-        long leftMs = timerStartMs + timerLengthMs - clock.nowMs();
+        long leftMs = timerLeftMs();
         return leftMs > 0 && leftMs < tickMs() ? OptionalLong.of(leftMs) : OptionalLong.empty();
     }
 
@@ -472,6 +502,21 @@ final class ElectionRules {
         return OptionalLong.of(timerLengthMs);
     }
 
+    /** The primary has responded to a probe, which has the form of a request for a pre-vote. */
+    synchronized void probeAnswered(Probe probe, boolean hasQuorum) {
+        withoutQuorum = hasQuorum ? null : probe.epoch();
+        withoutQuorumMs = clock.nowMs();
+    }
+
+    /**
+     * Returns whether the followed primary has lately said that it lacks a quorum. Its heartbeats are then no reason to refuse a pre-vote.
+     *
+     * <p>Example: of five nodes, E is down, and the primary A reaches only B. B, C and D are a majority, but need the pre-vote of B.
+     */
+    synchronized boolean followsPrimaryWithoutQuorum() {
+        return followed != null && followed.equals(withoutQuorum) && clock.nowMs() - withoutQuorumMs < 3 * timeoutMs;
+    }
+
     // --- 4. The node asks whether it could win: the pre-vote
 
     /**
@@ -500,7 +545,7 @@ final class ElectionRules {
     }
 
     private boolean isPreVoteDue() {
-        return clock.nowMs() - timerStartMs >= timerLengthMs && preVote == null && !isCandidate();
+        return timerLeftMs() <= 0 && preVote == null && !isCandidate();
     }
 
     /**
@@ -673,6 +718,7 @@ final class ElectionRules {
     synchronized long nextEpoch(long storedEpoch, long lastEntryEpoch) {
         long known = Math.max(highestEpoch, Math.max(storedEpoch, lastEntryEpoch));
         ownEpoch = EpochNumbers.after(known, clock.wallClockMs(), random);
+        ownEpochMs = clock.nowMs();
         return ownEpoch;
     }
 
@@ -689,10 +735,12 @@ final class ElectionRules {
 
     /**
      * Returns whether this candidate still sends keepalives for an epoch. Without a limit, a long copy would keep a node with the
-     * whole log from taking over. The wait for its own vote ends when its disk counts as hung.
+     * whole log from taking over. The limit grows with the time of its own vote, because the other votes and the
+     * start of the epoch take as long on similar disks. The wait for its own vote ends when its disk counts as hung.
      */
     synchronized boolean holdsOffRivals(long epoch) {
-        boolean isInTime = election != null && clock.nowMs() - startedMs < TIMEOUTS_OF_FAIL_OVER * timeoutMs;
+        long limitMs = TIMEOUTS_OF_FAIL_OVER * timeoutMs + 4 * (startedMs - ownEpochMs);
+        boolean isInTime = election != null && clock.nowMs() - startedMs < limitMs;
         return epoch == ownEpoch && (isStoringOwnVote || isInTime);
     }
 
@@ -865,8 +913,8 @@ final class ElectionRules {
                     + " or its role is fixed");
         }
         over.ifPresent(currentEpoch -> learn(currentEpoch.number()));
-        // On a slow disk, the primary's request times out and comes again.
-        boolean isRepeated = isStoringOwnVote || over.isPresent() && election != null;
+        // On slow disks, the request times out and comes again. A new election for each one might never end.
+        boolean isRepeated = holdsOffRivals(ownEpoch);
         return isRepeated ? WAIT : stand(voters.get());
     }
 

@@ -80,7 +80,9 @@ final class Keepalives {
 
     private void repeatAsCandidate(long epoch, List<Member> voters) {
         environment.scheduler().after(periodMs, () -> {
-            if (rules.holdsOffRivals(epoch)) {
+            if (parts.livenessFailure().get().isPresent()) {
+                rules.giveUp(); // as the next tick would
+            } else if (rules.holdsOffRivals(epoch)) {
                 voters.forEach(voter -> send(voter, epoch));
                 repeatAsCandidate(epoch, voters);
             }

@@ -178,10 +178,12 @@ public final class Leadership implements Replica.Listener {
                 membership::members,
                 () -> parts.identity().load().primary(),
                 parts.permission()::answers,
+                parts.replica()::fsyncMs,
                 environment.clock(),
                 environment.random());
         report = new RecoveryReport(parts.primaryLog(), parts.readOnlyMode(), parts.permission());
-        transfer = new LeadershipTransfer(parts, environment, this::primary, 2 * settings.timeoutMs());
+        transfer = new LeadershipTransfer(
+                parts, environment, this::primary, rules::awaitsElection, 2 * settings.timeoutMs());
         reachability = new Reachability(this, settings, parts, environment);
         keepalives = new Keepalives(rules, membership, parts, environment, settings.timeoutMs());
         lostPrimaryWarnings = new RetryPause(environment.clock(), WARNING_GRACE_MS, MAX_WARNING_PAUSE_MS);
@@ -317,7 +319,13 @@ public final class Leadership implements Replica.Listener {
         primary.flatMap(any -> rules.startProbe(suspicion)).ifPresent(probe -> {
             CompletableFuture<Void> ended = new CompletableFuture<>();
             probing = ended;
-            sendProbe(primary.get(), CALLS_OF_PROBE, isRefused -> {
+            sendProbe(primary.get(), CALLS_OF_PROBE, failure -> {
+                if (failure == null) {
+                    rules.probeAnswered(probe, false);
+                } else if (Failure.unwrap(failure) instanceof ReplicationRefusedException refusal) {
+                    rules.probeAnswered(probe, refusal.reason() != Reason.FURTHER);
+                }
+                boolean isRefused = failure != null && Failure.isRefusedConnection(failure);
                 rules.probeEnded(probe, isRefused).ifPresent(this::tickAfter);
                 ended.complete(null);
             });
@@ -325,11 +333,11 @@ public final class Leadership implements Replica.Listener {
     }
 
     /**
-     * A probe has the form of a request for a pre-vote. Its answer does not count.
+     * A probe has the form of a request for a pre-vote. Its answer counts as none, but shows whether the primary has a quorum.
      *
-     * @param ended receives whether the connection was refused
+     * @param ended receives the failure; {@code null} if the primary would grant the pre-vote
      */
-    private void sendProbe(Member primary, int calls, Consumer<Boolean> ended) {
+    private void sendProbe(Member primary, int calls, Consumer<Throwable> ended) {
         environment
                 .executor()
                 .execute(() -> Failure.staged(
@@ -338,7 +346,7 @@ public final class Leadership implements Replica.Listener {
                             if (failure != null && calls > 1 && Failure.isClosedConnection(failure)) {
                                 sendProbe(primary, calls - 1, ended);
                             } else {
-                                ended.accept(failure != null && Failure.isRefusedConnection(failure));
+                                ended.accept(failure);
                             }
                         })));
     }
@@ -393,12 +401,16 @@ public final class Leadership implements Replica.Listener {
         Identity own = parts.identity().load();
         LogPosition position = parts.replica().position();
         Runnable requireCandidate = () -> parts.replica().requireCandidate(request.url(), request.members());
-        // No rival gets this node's support during an election, nor for one time-out in which the winner makes its
-        // first calls.
-        boolean hasJustWon = role() == Role.PRIMARY && !parts.primaryLog().isEstablished() && rules.hasJustVoted();
+        // No rival gets this node's support during an election. The winner has one time-out for its first calls, and
+        // then as long as
+        // a quorum is copying its log.
+        boolean hasJustWon = role() == Role.PRIMARY
+                && !parts.primaryLog().isEstablished()
+                && (rules.hasJustVoted() || !parts.readOnlyMode().isFor(Cause.QUORUM));
         boolean isTakingOver = hasJustWon || rules.awaitsAnotherThan(request.candidate());
+        boolean isLed = hasPrimary() && !rules.followsPrimaryWithoutQuorum();
         try {
-            rules.checkPreVote(request, own, position, requireCandidate, hasPrimary() || isTakingOver);
+            rules.checkPreVote(request, own, position, requireCandidate, isLed || isTakingOver);
         } catch (ReplicationRefusedException e) {
             if (e.reason() == Reason.FURTHER && role() == Role.SECONDARY) {
                 rules.outranksCandidate();
@@ -406,6 +418,7 @@ public final class Leadership implements Replica.Listener {
             }
             throw e;
         }
+        parts.replica().requireCanVote();
         return position;
     }
 
@@ -718,6 +731,11 @@ public final class Leadership implements Replica.Listener {
         return parts.primaryLog().isEstablished()
                 ? !parts.readOnlyMode().isFor(Cause.QUORUM)
                 : rules.receivesHeartbeats();
+    }
+
+    /** Returns whether new entries can reach this node. An unhealthy one stores none, although keepalives tell it of its primary. */
+    public boolean getsEntries() {
+        return hasPrimary() && parts.livenessFailure().get().isEmpty();
     }
 
     /** Returns whether an append that has found no primary may find one in a moment. */

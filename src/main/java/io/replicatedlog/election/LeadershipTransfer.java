@@ -28,17 +28,22 @@ final class LeadershipTransfer {
     private final Leadership.Parts parts;
     private final Leadership.Environment environment;
     private final Supplier<Optional<Member>> primary;
+    private final BooleanSupplier isElecting;
     private final long timeoutMs;
 
     /**
      * @param primary the current primary, if this node knows one
+     * @param isElecting whether a candidate is at work, which on slow disks takes longer than the time-out. A transfer waits for it,
+     *     unless this process is stopping
      * @param timeoutMs the time-out of a transfer, in milliseconds
      */
     LeadershipTransfer(
             Leadership.Parts parts,
             Leadership.Environment environment,
             Supplier<Optional<Member>> primary,
+            BooleanSupplier isElecting,
             long timeoutMs) {
+        this.isElecting = isElecting;
         this.parts = parts;
         this.environment = environment;
         this.primary = primary;
@@ -55,7 +60,7 @@ final class LeadershipTransfer {
             throw new IllegalStateException(
                     "Leadership transfer refused: " + to + " is not a healthy follower of this node");
         }
-        return new Transfer(to, () -> isPrimary(to), () -> {}).run();
+        return new Transfer(to, () -> isPrimary(to), isElecting, () -> {}).run();
     }
 
     /**
@@ -67,7 +72,7 @@ final class LeadershipTransfer {
     CompletionStage<Boolean> transferLeadershipOnStop(Runnable stepDown) {
         BooleanSupplier isOver = () -> parts.primaryLog().currentEpoch().isEmpty();
         return successor()
-                .map(member -> new Transfer(member, isOver, stepDown).run())
+                .map(member -> new Transfer(member, isOver, () -> false, stepDown).run())
                 .orElseGet(() -> CompletableFuture.completedFuture(true));
     }
 
@@ -83,7 +88,7 @@ final class LeadershipTransfer {
      * @return whether it is the primary before the time-out
      */
     CompletionStage<Boolean> awaitLeadership(Member of) {
-        return new Transfer(of, () -> isPrimary(of), () -> {}).await();
+        return new Transfer(of, () -> isPrimary(of), isElecting, () -> {}).await();
     }
 
     private boolean isPrimary(Member member) {
@@ -95,6 +100,7 @@ final class LeadershipTransfer {
 
         private final Member to;
         private final BooleanSupplier isOver;
+        private final BooleanSupplier isExtended;
         private final Runnable electionStarted;
         private final long startedMs;
         private final CompletableFuture<Boolean> done = new CompletableFuture<>();
@@ -102,8 +108,12 @@ final class LeadershipTransfer {
         /** Set while the other member has been told to start an election. */
         private boolean isTold;
 
-        /** @param isOver the condition that ends the transfer */
-        Transfer(Member to, BooleanSupplier isOver, Runnable electionStarted) {
+        /**
+         * @param isOver the condition that ends the transfer
+         * @param isExtended whether it continues beyond its time-out
+         */
+        Transfer(Member to, BooleanSupplier isOver, BooleanSupplier isExtended, Runnable electionStarted) {
+            this.isExtended = isExtended;
             this.to = to;
             this.isOver = isOver;
             this.electionStarted = electionStarted;
@@ -125,8 +135,10 @@ final class LeadershipTransfer {
 
         private synchronized void step() {
             Optional<Epoch> currentEpoch = parts.primaryLog().currentEpoch();
+            // Asked first: an election ends only after its winner is known.
+            boolean isLate = environment.clock().nowMs() - startedMs >= timeoutMs && !isExtended.getAsBoolean();
             boolean hasEnded = isOver.getAsBoolean();
-            if (hasEnded || environment.clock().nowMs() - startedMs >= timeoutMs) {
+            if (hasEnded || isLate) {
                 try {
                     parts.readOnlyMode().leave(Cause.TRANSFER);
                 } finally { // leave() fails in a stopping server without beans; the caller still needs an answer

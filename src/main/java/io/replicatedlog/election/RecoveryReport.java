@@ -76,7 +76,7 @@ final class RecoveryReport {
                     .mapToLong(primaryLog::held)
                     .max()
                     .orElse(0);
-            if (furthest > 0 && furthest < now.end()) {
+            if (furthest > 0) {
                 readOnlyMode.restate(
                         Cause.RECOVERY,
                         now.waitsFor() + "; the furthest has copied the log up to offset " + furthest + " of "

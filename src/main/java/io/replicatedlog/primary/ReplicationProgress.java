@@ -248,6 +248,7 @@ public final class ReplicationProgress {
         health = Health.SUSPECTED;
         next = Long.MAX_VALUE;
         acknowledgedMs = OptionalLong.empty();
+        overdueCalls = 0;
         positionKnown = false;
         catchingUp = true;
         notBeforeMs = Long.MIN_VALUE;
@@ -279,12 +280,14 @@ public final class ReplicationProgress {
     }
 
     /**
-     * Returns whether not even an idle probe has been acknowledged.
+     * Returns whether not even an idle probe has been acknowledged, while waiting can still help. It cannot once a message has
+     * outlasted all but the longest limit: a primary whose link is too thin for its log must let the others elect a successor.
      *
      * @param graceMs the time that a quick call may take
      */
     synchronized boolean isSilent(long nowMs, long graceMs) {
-        return acknowledgedMs.isEmpty() || nowMs - acknowledgedMs.getAsLong() >= limits.idleProbeMs() + graceMs;
+        return overdueCalls < MAX_DOUBLINGS
+                && (acknowledgedMs.isEmpty() || nowMs - acknowledgedMs.getAsLong() >= limits.idleProbeMs() + graceMs);
     }
 
     /** @param end the end of the primary's log */

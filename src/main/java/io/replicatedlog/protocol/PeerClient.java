@@ -18,6 +18,8 @@ import org.eclipse.microprofile.faulttolerance.Timeout;
  * other side has closed; the caller repeats calls after longer ones. {@code maxDuration} prevents a retry after a slow
  * failure. The time-out is set to {@code REQUEST_TIMEOUT_MILLISECONDS} by {@link CallTimeout}. It
  * ends the wait of the caller; the client's connect and read time-outs end a blocked socket call.
+ *
+ * <p>Fetches have only the read time-out. On a thin link a large record arrives late, and {@code @Timeout} would then discard it.
  */
 @Path("/api/v1/internal")
 public interface PeerClient extends AutoCloseable {
@@ -97,7 +99,6 @@ public interface PeerClient extends AutoCloseable {
     @Path("/records")
     @Produces(Batch.RECORDS_MEDIA_TYPE)
     @Retry(maxRetries = 2, delay = 30, jitter = 20, maxDuration = 300, retryOn = ProcessingException.class)
-    @Timeout
     byte[] records(
             @QueryParam("from") long from,
             @QueryParam("previousEpoch") long previousEpoch,
@@ -117,7 +118,6 @@ public interface PeerClient extends AutoCloseable {
     @Path("/committed")
     @Produces(Batch.RECORDS_MEDIA_TYPE)
     @Retry(maxRetries = 2, delay = 30, jitter = 20, maxDuration = 300, retryOn = ProcessingException.class)
-    @Timeout
     byte[] committed(
             @QueryParam("log") UUID log,
             @QueryParam("from") long from,

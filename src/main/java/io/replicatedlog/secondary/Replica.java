@@ -72,6 +72,8 @@ public final class Replica {
     /** The recovery of entries that this node may have lost. Guarded by the monitor. */
     private final Refill refill;
 
+    private final FsyncTime fsyncTime;
+
     /** The end of the primary's log at its last call; empty before the first call to this process. */
     private volatile OptionalLong primaryEnd = OptionalLong.empty();
 
@@ -193,6 +195,7 @@ public final class Replica {
         this.matchedLog = new MatchedLog(log, committed, new ReorderBuffer(bounds.entries(), bounds.bytes()));
         this.comparison = new LogComparison(log, committed, epochGuard);
         this.refill = new Refill(log, store, random);
+        this.fsyncTime = new FsyncTime(clock);
     }
 
     // --- Batches of the primary
@@ -297,7 +300,7 @@ public final class Replica {
         }
 
         // Force without the monitor, so that votes and other batches do not wait for the disk.
-        log.force();
+        fsyncTime.force(log, !batch.records().isEmpty());
 
         synchronized (this) {
             // Acknowledge what is durable and matches, unless the storage was reopened or the epoch ended meanwhile.
@@ -471,6 +474,11 @@ public final class Replica {
      */
     public void requireCandidate(URI url, Optional<Members> members) {
         EpochGuard.requireCandidate(store.load(), url, members, log.end());
+    }
+
+    /** @throws StorageException if a vote could not be stored now, because the disk hangs or rejects it */
+    public void requireCanVote() {
+        requireResponsive.run();
     }
 
     /**
@@ -693,6 +701,11 @@ public final class Replica {
     /** Returns whether this process has once had everything that its primary had committed. */
     public boolean hasCaughtUp() {
         return hasCaughtUp;
+    }
+
+    /** The time that the fsync of the last entries has taken, or is taking, in milliseconds. */
+    public long fsyncMs() {
+        return fsyncTime.ms();
     }
 
     /** The number of the primary's calls that this process has answered. */

@@ -202,6 +202,9 @@ class SlownessTest {
                     () -> stalled.process().leadership().primary().isPresent();
             paced.assertThroughout("a known primary", 19_000, canForward);
             assertThat(stalled.process().readiness().obstacle().orElseThrow()).contains("disk");
+            assertThat(stalled.process().leadership().getsEntries())
+                    .as("a reason to keep its subscribers")
+                    .isFalse();
             paced.assertThroughout("a known primary", 5_000, canForward);
             assertThat(stalled.process().readiness().obstacle()).isEmpty();
         });

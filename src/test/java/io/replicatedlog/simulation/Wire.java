@@ -7,6 +7,7 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -108,14 +109,25 @@ final class Wire {
             return aborts == abortsBefore && caller.incarnation() == sender;
         };
         caller.uplink.send(SMALL_BYTES + sizes.request(), isWanted, () -> {
-            deliver(() -> carryOut(effect, answer, sender, sizes), needsDisk, receiver);
-            run.time.after(Math.max(0, deadlineMs - run.time.nowMs()), () -> {
-                if (!answer.isDone()) {
-                    caller.execute(sender, () -> fail(answer, new SocketTimeoutException("no answer in time")));
-                }
-            });
+            AtomicInteger arriving = new AtomicInteger();
+            deliver(() -> carryOut(effect, answer, sender, sizes, arriving), needsDisk, receiver);
+            failUnlessArriving(answer, sender, arriving, Math.max(0, deadlineMs - run.time.nowMs()));
         });
         return answer;
+    }
+
+    /** @param arriving counts the parts of fetched records that have come; each starts the timeout again */
+    private void failUnlessArriving(CompletableFuture<?> answer, int sender, AtomicInteger arriving, long afterMs) {
+        run.time.after(afterMs, () -> {
+            if (answer.isDone()) {
+                return;
+            }
+            if (arriving.getAndSet(0) > 0) {
+                failUnlessArriving(answer, sender, arriving, run.pace.callTimeoutMs());
+            } else {
+                caller.execute(sender, () -> fail(answer, new SocketTimeoutException("no answer in time")));
+            }
+        });
     }
 
     private void deliver(Runnable request, boolean needsDisk, int receiver) {
@@ -135,7 +147,11 @@ final class Wire {
     }
 
     private <T> void carryOut(
-            Supplier<CompletionStage<T>> effect, CompletableFuture<T> answer, int sender, Sizes<T> sizes) {
+            Supplier<CompletionStage<T>> effect,
+            CompletableFuture<T> answer,
+            int sender,
+            Sizes<T> sizes,
+            AtomicInteger arriving) {
         CompletionStage<T> end;
         try {
             end = effect.get();
@@ -146,7 +162,11 @@ final class Wire {
             Runnable complete =
                     failure == null ? () -> answer.complete(result) : () -> answer.completeExceptionally(failure);
             long bytes = SMALL_BYTES + (failure == null ? sizes.answer().applyAsInt(result) : 0);
-            called.uplink.send(bytes, () -> !answer.isDone(), () -> {
+            BooleanSupplier isWanted = () -> {
+                arriving.addAndGet(bytes > SMALL_BYTES ? 1 : 0);
+                return !answer.isDone();
+            };
+            called.uplink.send(bytes, isWanted, () -> {
                 if (isAnswered()) {
                     run.time.after(latency(), () -> caller.execute(sender, complete));
                 }

@@ -48,8 +48,8 @@ final class EventStream implements Runnable {
      * The state of the node that ends a stream.
      *
      * @param mustEnd whether the node stops, or has revoked the client's token
-     * @param hasPrimary whether the node receives heartbeats from a primary, or is a primary with a quorum; otherwise it
-     *     is cut off
+     * @param hasPrimary whether the node receives heartbeats from a primary, or is a primary with a quorum, and can
+     *     store entries; otherwise it is cut off
      * @param lastContactMs when the node last heard from its primary or its quorum, on the clock
      */
     record Node(BooleanSupplier mustEnd, BooleanSupplier hasPrimary, LongSupplier lastContactMs) {}

@@ -86,7 +86,7 @@ class EventStreams {
                             () -> node.readers().isClosed()
                                     || permit.isRevoked()
                                     || !last.map(node.witnesses()::has).orElse(true),
-                            node.leadership()::hasPrimary,
+                            node.leadership()::getsEntries,
                             replication::lastContactMs),
                     Clock.SYSTEM,
                     Clock.SYSTEM.nowMs() + forMs,

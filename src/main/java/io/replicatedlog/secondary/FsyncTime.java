@@ -1,0 +1,40 @@
+package io.replicatedlog.secondary;
+
+import io.replicatedlog.log.Log;
+import io.replicatedlog.time.Clock;
+
+/** Measures how long this node's disk takes to make a batch durable. Thread-safe: of concurrent fsyncs, any one counts. */
+final class FsyncTime {
+
+    private static final long NONE = Long.MAX_VALUE;
+
+    private final Clock clock;
+    private volatile long lastMs;
+    private volatile long runningSinceMs = NONE;
+
+    FsyncTime(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** Forces the log. A force that has nothing to write says nothing about the disk. */
+    void force(Log log, boolean hasEntries) {
+        if (!hasEntries) {
+            log.force();
+            return;
+        }
+        long startMs = clock.nowMs();
+        runningSinceMs = startMs;
+        try {
+            log.force();
+            lastMs = clock.nowMs() - startMs;
+        } finally {
+            runningSinceMs = NONE;
+        }
+    }
+
+    /** The time of the last fsync, or that of the running one if it is longer already. */
+    long ms() {
+        long sinceMs = runningSinceMs;
+        return sinceMs == NONE ? lastMs : Math.max(lastMs, clock.nowMs() - sinceMs);
+    }
+}
