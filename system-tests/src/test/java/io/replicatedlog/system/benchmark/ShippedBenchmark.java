@@ -44,6 +44,7 @@ class ShippedBenchmark {
     private static final int STARTS = Integer.getInteger("bench.starts", 1);
     private static final int MINUTES = Integer.getInteger("bench.minutes", 10);
     private static final int ROUNDS = Integer.getInteger("bench.rounds", 7);
+    private static final int FAILOVERS = Integer.getInteger("bench.failovers", 11);
     private static final int STEP_S = 15;
     private static final int ROUND_S = 2;
     private static final int IDLE_S = 30;
@@ -99,19 +100,44 @@ class ShippedBenchmark {
 
     private void measureFaults(String system, Contender nodes) throws IOException {
         int leader = nodes.leader();
-        Pause.ofMs(2_000);
-        List<ProcessHandle> processes = nodes.processes(leader);
-        note("the first fail-over after SIGKILL, s", system, seconds(() -> {
-            processes.get(processes.size() - 1).destroyForcibly();
-            Pause.ofMs(5); // so that the leader answers no further append
-            awaitAppend(nodes, (leader + 1) % NODES, 1);
-        }));
+        note("the first fail-over after SIGKILL, s", system, failoverSeconds(nodes, leader));
         nodes.kill(leader);
         nodes.launch(leader);
         note("start after a kill, s", system, seconds(() -> awaitAppend(nodes, leader, 100)));
         nodes.stop(leader);
         nodes.launch(leader);
         note("start after a stop, s", system, seconds(() -> awaitAppend(nodes, leader, 100)));
+    }
+
+    private static double failoverSeconds(Contender nodes, int leader) {
+        Pause.ofMs(2_000);
+        List<ProcessHandle> processes = nodes.processes(leader);
+        return seconds(() -> {
+            processes.get(processes.size() - 1).destroyForcibly();
+            Pause.ofMs(5); // so that the leader answers no further append
+            awaitAppend(nodes, (leader + 1) % NODES, 1);
+        });
+    }
+
+    /** A single failover varies too much to compare two releases, so they take turns. */
+    @Test
+    void shouldMeasureRepeatedFailovers() throws Exception {
+        try (ShippedCluster last = new ShippedCluster(lastJar(), true);
+                ShippedCluster present = new ShippedCluster(JAR, true)) {
+            for (int round = 0; round < FAILOVERS; round++) {
+                measureFailover(LAST + ", TLS and tokens", last);
+                measureFailover(PRESENT + ", TLS and tokens", present);
+            }
+        }
+    }
+
+    private void measureFailover(String system, ShippedCluster nodes) {
+        IntStream.range(0, NODES).forEach(node -> awaitAppend(nodes, node, 100));
+        int leader = nodes.leader();
+        note("repeated failovers after SIGKILL, ms", system, 1_000 * failoverSeconds(nodes, leader));
+        nodes.kill(leader);
+        nodes.launch(leader);
+        awaitAppend(nodes, leader, 100);
     }
 
     /** Each release gets its load alone. Then all take turns, because the speed of a machine drifts. */
