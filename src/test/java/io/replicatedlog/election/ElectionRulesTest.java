@@ -293,6 +293,17 @@ class ElectionRulesTest {
     }
 
     @Test
+    void shouldLeaveItsCandidateTheTimeAlthoughAMemberReportsItsNewerList() {
+        node.votesFor(3, 7);
+        node.leadership.askMembers();
+
+        node.second.knowsMembers(node.stored().members().orElseThrow().inEpoch(7));
+        node.passes(TIMEOUT_MS / 2);
+
+        assertThat(node.preVotes()).as("the request for the members, and no other").isOne();
+    }
+
+    @Test
     void shouldAskAgainAtOnceAfterItHasOutrankedACandidate() {
         node.startsPreVote();
         node.second.refusesPreVote(Reason.LED, LAST_EPOCH);

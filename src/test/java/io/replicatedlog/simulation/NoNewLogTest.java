@@ -205,6 +205,11 @@ class NoNewLogTest {
             }
             nodes.settle();
             assertThat(nodes.cluster.primaries()).isEmpty();
+            nodes.others.forEach(Node::kill);
+            nodes.others.get(0).permitRecovery();
+            nodes.others.get(0).startIfDown();
+            nodes.settle();
+            assertThat(nodes.cluster.primaries()).as("after a forced election").isEmpty();
 
             nodes.start();
 
