@@ -1,5 +1,6 @@
 package io.replicatedlog.api;
 
+import io.replicatedlog.election.FirstCopy;
 import io.replicatedlog.http.BadRequestProblem;
 import io.replicatedlog.http.ProblemType;
 import io.replicatedlog.http.Query;
@@ -68,6 +69,9 @@ public class LogIds implements ContainerRequestFilter {
     public void filter(ContainerRequestContext request) {
         // Set on the servlet's response, to which server-sent events are written.
         present().ifPresentOrElse(id -> response.setHeader(HEADER, id.toString()), this::refuseIfLogIsMissing);
+        if (FirstCopy.isUnfinishedAt(identity.load())) { // a part would pass for the whole log
+            throw new BadRequestProblem(ProblemType.NOT_READY, FirstCopy.NOT_READY);
+        }
         String header = request.getHeaderString(HEADER);
         parse(header == null ? request.getUriInfo().getQueryParameters().getFirst(PARAMETER) : header)
                 .ifPresent(expected -> {

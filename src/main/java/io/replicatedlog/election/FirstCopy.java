@@ -1,5 +1,6 @@
 package io.replicatedlog.election;
 
+import io.replicatedlog.identity.Identity;
 import io.replicatedlog.identity.LogPosition;
 import io.replicatedlog.identity.Members;
 
@@ -10,17 +11,22 @@ import io.replicatedlog.identity.Members;
  *
  * <p>If the log began empty, a node matches it with the first heartbeat.
  */
-final class FirstCopy {
+public final class FirstCopy {
 
-    /** Why a node whose copy is unfinished is not ready. */
-    static final String NOT_READY =
-            "This node has not finished its first copy of the log, and may lack restored entries";
+    /** Why a node whose copy is unfinished is not ready, and serves no reads. */
+    public static final String NOT_READY = "This node has not finished its first copy of the log, and may lack restored"
+            + " entries. The copy continues whenever a node with the whole log is running";
 
     private FirstCopy() {}
 
     /** @param matched as {@link LogPosition#matched} */
     static boolean isFinished(long matched) {
         return matched > 0;
+    }
+
+    /** Returns whether a member has heard from a primary, and lacks entries that it has never had. A resync after a loss is not meant. */
+    public static boolean isUnfinishedAt(Identity node) {
+        return node.isComplete() && node.primary().isPresent() && !isFinished(node.matched());
     }
 
     /** Why no node can lead while all copies are unfinished, and what an operator can do. */

@@ -746,9 +746,10 @@ public final class Leadership implements Replica.Listener {
 
     /** The cause on this node itself for which it knows no primary, as the end of a message; empty text if there is none. */
     public String whyNoPrimary() {
+        Identity own = parts.identity().load();
         return parts.readOnlyMode()
                 .reason()
-                .filter(any -> parts.identity().load().currentEpoch().isEmpty())
+                .filter(any -> own.currentEpoch().isEmpty() || FirstCopy.isUnfinishedAt(own))
                 .map(why -> ". Its state: " + why)
                 .orElseGet(this::ownFailure);
     }

@@ -66,7 +66,7 @@ public final class MemberReadiness {
         if (!identity.load().isComplete()) {
             return Optional.of("This node lacks entries, and is being refilled");
         }
-        if (!FirstCopy.isFinished(identity.load().matched())) {
+        if (FirstCopy.isUnfinishedAt(identity.load())) {
             return Optional.of(FirstCopy.NOT_READY);
         }
         boolean isReady = hasLed || replica.hasCaughtUp() || leadership.withoutSignOfPrimaryMs() >= WITHOUT_PRIMARY_MS;

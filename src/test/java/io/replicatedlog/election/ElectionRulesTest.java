@@ -296,11 +296,14 @@ class ElectionRulesTest {
     void shouldLeaveItsCandidateTheTimeAlthoughAMemberReportsItsNewerList() {
         node.votesFor(3, 7);
         node.leadership.askMembers();
+        node.passes(0);
 
         node.second.knowsMembers(node.stored().members().orElseThrow().inEpoch(7));
         node.passes(TIMEOUT_MS / 2);
 
-        assertThat(node.preVotes()).as("the request for the members, and no other").isOne();
+        assertThat(node.preVotes())
+                .as("the request for the members, and no other")
+                .isOne();
     }
 
     @Test

@@ -3,10 +3,12 @@ package io.replicatedlog.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.system.fixture.Alone;
+import io.replicatedlog.system.fixture.LogClient.Answer;
 import io.replicatedlog.system.fixture.OutsidePrograms;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +43,11 @@ class InterruptedRestoreIT {
         drill.first().uplink().cut();
         assertThat(drill.copied()).allMatch(entries -> entries < RestoreDrill.ENTRIES);
         drill.watchFor(Duration.ofSeconds(3));
+        for (String read : List.of("entries", "entries/0", "messages", "streams", "backup?level=committed")) {
+            Answer part = drill.furthestOfTheOthers().admin().get("/api/v1/" + read);
+            assertThat(part.status()).as(read).isEqualTo(503);
+            assertThat(part.body()).contains("may lack restored entries");
+        }
         drill.first().uplink().reconnect();
 
         drill.assertCompletes();

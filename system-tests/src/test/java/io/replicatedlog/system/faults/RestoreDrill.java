@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -109,6 +110,11 @@ final class RestoreDrill implements AutoCloseable {
         return cluster.others(first()).stream()
                 .map(host -> host.admin().cluster().getInt("end"))
                 .toList();
+    }
+
+    Host furthestOfTheOthers() {
+        List<Integer> copied = copied();
+        return cluster.others(first()).get(copied.indexOf(Collections.max(copied)));
     }
 
     /** Waits until the other two nodes have this many entries between them. */
