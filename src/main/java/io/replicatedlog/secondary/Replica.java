@@ -295,7 +295,7 @@ public final class Replica {
             holdings = Optional.of(holdings.map(batch.holdings()::after).orElseGet(batch::holdings));
             // The force stores the committed offset too.
             if (batch.committed() <= Math.min(matchedLog.matched(), log.durable())) {
-                committed.raise(batch.committed());
+                committed.raise(wholeAppendsOf(batch));
             }
         }
 
@@ -308,7 +308,7 @@ public final class Replica {
             matchedLog.requireIncarnation(incarnation); // after durable(): a reopened storage may have lost entries
             epochGuard.check(caller, log.end());
             long end = Math.min(matchedLog.matched(), durable);
-            committed.raise(CommittedOffset.within(log, end, batch.committed()));
+            committed.raise(CommittedOffset.within(log, end, wholeAppendsOf(batch)));
             boolean isIdle = batch.records().isEmpty() && committed.get() == committedBefore;
             Identity identity = storeProgress(batch, end, incarnation, isIdle);
             matchedLog.trim(batch.logStart(), end, listener::trims);
@@ -318,6 +318,16 @@ public final class Replica {
                     identity.isComplete() ? 0 : refill.number(),
                     batch.members().flatMap(any -> identity.members()).map(Members::version));
         }
+    }
+
+    /**
+     * The committed offset of a batch. After a crash, a new primary may only know that its trimmed entries were committed, and a trim
+     * can end inside an append. Readers must not see the first part of that append alone.
+     */
+    private long wholeAppendsOf(Batch batch) {
+        long told = batch.committed();
+        boolean maySplit = told == batch.logStart() && told > committed.get() && told <= log.durable();
+        return maySplit ? log.appendBoundaryAtOrBefore(told) : told;
     }
 
     /**

@@ -3,6 +3,7 @@ package io.replicatedlog.secondary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.replicatedlog.log.Log;
+import io.replicatedlog.log.SampleRecords;
 import io.replicatedlog.protocol.ReplicationRefusedException.Reason;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -23,6 +24,19 @@ class ReplicaTrimTest extends ReplicaFixture {
                 .isEqualTo(4);
         assertThat(log.start()).isEqualTo(3);
         assertThat(content()).isEqualTo("d");
+    }
+
+    @Test
+    void shouldCommitNoPartOfAnAppendInWhichThePrimarysLogStarts() {
+        receive(batch(FIRST, 0, 0, "a"));
+        receive(new SampleBatch(FIRST, 1, SampleRecords.records(SampleRecords.together(1, 1, "b", "c", "d"))));
+
+        receive(batch(SECOND, 1, 4, "").start(4).logStart(2).committed(2));
+        assertThat(replica.status().committed()).isOne();
+
+        receive(batch(SECOND, 1, 4, "").start(4).logStart(2).committed(4));
+        assertThat(replica.status().committed()).isEqualTo(4);
+        assertThat(log.start()).isEqualTo(2);
     }
 
     @Test
