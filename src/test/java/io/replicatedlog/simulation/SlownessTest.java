@@ -109,6 +109,8 @@ class SlownessTest {
             paced.runFor(10_000);
 
             assertThat(quick.acceptsAppends()).isTrue();
+            assertThat(quick.elections()).containsExactly(Outcome.WON);
+            assertThat(slow.elections()).isEmpty();
         });
     }
 

@@ -104,8 +104,8 @@ class SlownessWithOtherFaultsTest {
         PacedCluster.forEachSeed(SEEDS, 5, paced -> {
             Node primary = paced.start();
             paced.others(primary).get(0).machine.slowDisk.setFsyncMs(fsyncMs);
-            paced.load(primary);
-            paced.runFor(1_000);
+            paced.awaitAppend(primary, 1, 10);
+            paced.runFor(5L * fsyncMs); // the slow node catches up
 
             primary.kill();
 
