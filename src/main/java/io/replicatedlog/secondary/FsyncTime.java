@@ -2,6 +2,7 @@ package io.replicatedlog.secondary;
 
 import io.replicatedlog.log.Log;
 import io.replicatedlog.time.Clock;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Measures how long this node's disk takes to make a batch durable. Thread-safe: of concurrent fsyncs, any one counts. */
 final class FsyncTime {
@@ -10,7 +11,7 @@ final class FsyncTime {
 
     private final Clock clock;
     private volatile long lastMs;
-    private volatile long runningSinceMs = NONE;
+    private final AtomicLong runningSinceMs = new AtomicLong(NONE);
 
     FsyncTime(Clock clock) {
         this.clock = clock;
@@ -23,18 +24,18 @@ final class FsyncTime {
             return;
         }
         long startMs = clock.nowMs();
-        runningSinceMs = startMs;
+        runningSinceMs.set(startMs);
         try {
             log.force();
             lastMs = clock.nowMs() - startMs;
         } finally {
-            runningSinceMs = NONE;
+            runningSinceMs.compareAndSet(startMs, NONE);
         }
     }
 
     /** The time of the last fsync, or that of the running one if it is longer already. */
     long ms() {
-        long sinceMs = runningSinceMs;
+        long sinceMs = runningSinceMs.get();
         return sinceMs == NONE ? lastMs : Math.max(lastMs, clock.nowMs() - sinceMs);
     }
 }
