@@ -32,8 +32,8 @@ final class Keepalives {
     /** On a congested link, one connection may be retransmitting. The next keepalive takes another one. */
     private static final int MAX_IN_FLIGHT = 4;
 
-    /** The first keepalive of a candidate must arrive well before the next node's turn, which is half a tick later. */
-    private static final int FIRST_PER_TICK = 8;
+    /** The first keepalive of a candidate should arrive before the next node's turn, which is half a tick later. */
+    private static final int FIRST_PER_TICK = 4;
 
     private final ElectionRules rules;
     private final Membership membership;
@@ -43,6 +43,11 @@ final class Keepalives {
     private final long timeoutMs;
 
     private final Map<Member, Receiver> receivers = new HashMap<>();
+
+    /** The last epoch in which this node was the primary, and the time of its first tick in that. */
+    private long ledEpoch;
+
+    private long ledSinceMs;
 
     private static final class Receiver {
         private int inFlight;
@@ -91,11 +96,24 @@ final class Keepalives {
 
     /** Called at each tick of the primary. */
     void tickAsPrimary(long epoch) {
+        if (hasJustStarted(epoch)) {
+            return;
+        }
         parts.replication().overdue(rules.tickMs()).forEach((secondary, health) -> {
             if (isDue(secondary, health)) {
                 send(secondary, epoch);
             }
         });
+    }
+
+    /** A keepalive beside the first batch needs a second connection, whose TLS handshake would prolong a quick failover. */
+    private synchronized boolean hasJustStarted(long epoch) {
+        long nowMs = environment.clock().nowMs();
+        if (epoch != ledEpoch) {
+            ledEpoch = epoch;
+            ledSinceMs = nowMs;
+        }
+        return nowMs - ledSinceMs < periodMs;
     }
 
     /**

@@ -25,7 +25,8 @@ class KeepalivesTest {
 
     @Test
     void shouldSendNoneInAQuickElectionOrToAQuickSecondary() {
-        node.becomesPrimary();
+        node.winsElection();
+        node.passes(TIMEOUT_MS / 8); // the first batch is in flight
 
         for (int tick = 0; tick < 40; tick++) {
             node.passes(TIMEOUT_MS / 8);
