@@ -70,6 +70,8 @@
 
     <!-- Tests. The profile "exhaustive" runs all of them, and "gate" those of .ci/run. -->
     <unit.groups>!exhaustive &amp; !slow</unit.groups>
+    <!-- The time limit of each unit test that sets none of its own. It does not apply under a debugger. -->
+    <unit.timeout>5m</unit.timeout>
     <!-- -Dtest finds its class in whichever module has it. .ci/run checks that each class it names has run. -->
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <!-- Skips the unit tests of every module before the system tests. -->
@@ -126,6 +128,8 @@
     <maven-surefire-plugin.version>3.6.1</maven-surefire-plugin.version>
     <maven-surefire-report-plugin.version>3.6.0</maven-surefire-report-plugin.version>
     <maven-war-plugin.version>3.5.1</maven-war-plugin.version>
+    <pitest.version>1.30.2</pitest.version>
+    <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
   </properties>
@@ -290,6 +294,10 @@
             <groups>${unit.groups}</groups>
             <systemPropertyVariables>
               <seeds.percent>${seeds.percent}</seeds.percent>
+              <junit.jupiter.execution.timeout.default>${unit.timeout}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <!-- An interrupt alone would not end a test that spins. -->
+              <junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default>
               <!-- With the default, each use of a key store takes a tenth of a second. -->
               <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
               <keystore.pkcs12.certPbeIterationCount>1</keystore.pkcs12.certPbeIterationCount>
@@ -417,6 +425,7 @@
       <id>exhaustive</id>
       <properties>
         <unit.groups/>
+        <unit.timeout>30m</unit.timeout>
         <cyclonedx.skip>false</cyclonedx.skip>
         <integration.tests>**/*IT.java</integration.tests>
         <seeds.percent>100</seeds.percent>
@@ -459,6 +468,49 @@
                 </goals>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- For ./lab mutations, which names the classes and the tests. -->
+    <profile>
+      <id>mutations</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <version>${pitest.version}</version>
+            <configuration>
+              <parseSurefireConfig>false</parseSurefireConfig>
+              <parseSurefireArgLine>false</parseSurefireArgLine>
+              <failWhenNoMutations>false</failWhenNoMutations>
+              <crossModule>true</crossModule>
+              <!-- Some tests read the manual, and PIT cannot run them from the root folder. They then kill no mutant. -->
+              <skipFailingTests>true</skipFailingTests>
+              <threads>2</threads>
+              <!-- PIT's default negates a condition, which any test of the allowed case notices. Only removing it shows an untested guard. -->
+              <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY,VOID_METHOD_CALLS,TRUE_RETURNS,FALSE_RETURNS,MATH</mutators>
+              <!-- Many mutants make a test wait for something that never happens. -->
+              <timeoutConstant>1500</timeoutConstant>
+              <outputFormats>XML,HTML</outputFormats>
+              <excludedGroups>exhaustive</excludedGroups>
+              <jvmArgs>
+                <arg>--add-opens=java.base/java.net=ALL-UNNAMED</arg>
+                <arg>-Dseeds.percent=${seeds.percent}</arg>
+                <arg>-Dkeystore.pkcs12.keyPbeIterationCount=1</arg>
+                <arg>-Dkeystore.pkcs12.certPbeIterationCount=1</arg>
+                <arg>-Dkeystore.pkcs12.macIterationCount=1</arg>
+              </jvmArgs>
+            </configuration>
+            <dependencies>
+              <dependency>
+                <groupId>org.pitest</groupId>
+                <artifactId>pitest-junit5-plugin</artifactId>
+                <version>${pitest-junit5-plugin.version}</version>
+              </dependency>
+            </dependencies>
           </plugin>
         </plugins>
       </build>

@@ -249,6 +249,7 @@ class ClusterScriptIT {
                     restores,        restores takes a count
                     systemd now,     systemd takes no arguments
                     kubernetes fly,  kubernetes has no step
+                    mutations,       mutations takes a package
                     soak 5,          soak takes minutes
                     up,              there is no command "up"
                     """)
