@@ -492,8 +492,8 @@
               <threads>2</threads>
               <!-- PIT's default negates a condition, which any test of the allowed case notices. Only removing it shows an untested guard. -->
               <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY,VOID_METHOD_CALLS,TRUE_RETURNS,FALSE_RETURNS,MATH</mutators>
-              <!-- Many mutants make a test wait for something that never happens. -->
-              <timeoutConstant>1500</timeoutConstant>
+              <!-- PIT starts a new JVM after each timeout. If that JVM's first test is too slow as well, every mutant counts as killed. -->
+              <timeoutConstant>15000</timeoutConstant>
               <outputFormats>XML,HTML</outputFormats>
               <excludedGroups>exhaustive</excludedGroups>
               <jvmArgs>

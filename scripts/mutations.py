@@ -17,7 +17,9 @@ GROUP = "io.replicatedlog"
 LOG = ROOT / "target" / "mutations.log"
 # These take seconds for each mutant, or read the sources instead of running them.
 UNSUITED_TESTS = re.compile(r"/simulation/|(Simulation|Linearizability|Architecture|Monitors)Test\.java$")
-STATES = ("not covered", "survived", "killed")
+# On a busy machine, a mutant can time out although it changes nothing, so these are counted separately.
+STATES = {"NO_COVERAGE": "not covered", "SURVIVED": "survived", "TIMED_OUT": "timed out", "KILLED": "killed"}
+RANKS = list(STATES.values())
 
 
 class Mutant(NamedTuple):
@@ -92,8 +94,8 @@ def results() -> dict[Mutant, str]:
                 identity = " ".join(text[key] for key in ("mutatedClass", "mutatedMethod", "methodDescription", "mutator", "indexes"))
                 change = re.sub(r"(\w+/)+", "", text["description"])
                 mutant = Mutant(f"{package}/{text['sourceFile']}", int(text["lineNumber"]), change, identity)
-                state = "killed" if found.get("detected") == "true" else STATES[found.get("status") == "SURVIVED"]
-                states[mutant] = max(state, states.get(mutant, state), key=STATES.index)
+                state = STATES.get(found.attrib["status"], "killed")  # or the JVM has run out of memory
+                states[mutant] = max(state, states.get(mutant, state), key=RANKS.index)
     return states
 
 
@@ -105,10 +107,10 @@ def main() -> None:
     if not states:
         sys.exit(f"lab: PIT has made no mutant; see {LOG}")
     for mutant, state in sorted(states.items()):
-        if state != "killed":
+        if state in RANKS[:2]:
             print(f"{mutant.source}:{mutant.line}: {state}: {mutant.change}")
     counts = Counter(states.values())
-    print(f"{len(states)} mutants: " + ", ".join(f"{counts[state]} {state}" for state in reversed(STATES)))
+    print(f"{len(states)} mutants: " + ", ".join(f"{counts[state]} {state}" for state in reversed(RANKS)))
 
 
 if __name__ == "__main__":
